@@ -88,12 +88,12 @@ class Programs:
     def path(self, name: str) -> str:
         return os.path.join(self.directory, name)
 
-    def ask(self, *words: str) -> t.Any:
+    def ask(self, *words: str, endpoint: str = "") -> t.Any:
         """What ``etcdctl`` answers, from JSON. Where some endpoints failed, the others' answers count.
 
         :raises SnapshotError: there is no answer.
         """
-        code, out, problem = self._run("etcdctl", _PATIENCE, "-w", "json", *words)
+        code, out, problem = self._run("etcdctl", _PATIENCE, "-w", "json", *words, endpoint=endpoint)
         try:
             return json.loads(out)
         except ValueError:

@@ -94,7 +94,14 @@ class Cluster:
 
     def hashes(self, revision: int) -> dict[str, Hash]:
         """HashKV of every member that answers in time, by endpoint."""
-        answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
+        try:
+            answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
+        except SnapshotError:
+            # With a login, etcdctl gives up at the first member that is down or is a standby member.
+            answers = []
+            for member, url in self._healthy().items():
+                endpoint = "" if member == self._own else url
+                answers += self._programs.ask("endpoint", "hashkv", f"--rev={revision}", endpoint=endpoint) or ()
         return {
             entry["Endpoint"]: Hash(
                 revision, int(entry["HashKV"]["hash"]), int(entry["HashKV"].get("compact_revision", 0))

@@ -28,10 +28,10 @@ docsite: ## the documentation's site, in .cache/docsite/html
 unit: ## unit tests, ansible-core 2.19
 	@$(STAGES) $@
 
-units: ## unit tests, ansible-core 2.16, 2.19 and 2.21, and hosts' Python 3.8
+units: ## unit tests, ansible-core 2.16, 2.19 and 2.22, and hosts' Python 3.8
 	@$(STAGES) $@
 
-sanity: ## ansible-test sanity, ansible-core 2.16 and 2.21
+sanity: ## ansible-test sanity, ansible-core 2.16 and 2.22
 	@$(STAGES) $@
 
 integration: ## modules and plans against real etcd on loopback

@@ -14,7 +14,6 @@ import re
 import shlex
 import typing as t
 
-from ansible import constants, context
 from ansible.errors import AnsibleError
 
 from ..module_utils._argspec import difference
@@ -32,6 +31,7 @@ from ..plugin_utils._adoption.inventory import (
     inventory_text,
     named_after_members,
 )
+from ..plugin_utils._compat import ansible_setting, command_line_option, inventory_variables, is_vaulted, raw_variables
 from ..plugin_utils._hosts import OBSERVED
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.refusals import Refusals
@@ -79,7 +79,7 @@ class ActionModule(Action):
         absent = {}
         overridden = self._variables_of_files(directory)
         for host in map(str, variables["ansible_play_hosts_all"]):
-            result = variables["hostvars"].raw_get(host).get(OBSERVED) or {}
+            result = raw_variables(variables["hostvars"], host).get(OBSERVED) or {}
             if result.get("server"):
                 observed = decode(ObservedHost, result["server"])
                 connection, secrets = _connection(variables["hostvars"], host)
@@ -133,17 +133,15 @@ def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[st
     """The variables by which the inventory or the command line make Ansible connect to a host, and the names of those
     that are secret.
     """
-    inventory_host = hostvars._inventory.get_host(host)  # noqa: SLF001 - no other way
-    set_variables = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}
-    set_variables.update(inventory_host.vars)
+    set_variables = inventory_variables(hostvars, host)
     connection: dict[str, object] = {}
     for option, (name, setting) in _OPTIONS.items():
-        value, configured = context.CLIARGS.get(option), getattr(constants, setting)
+        value, configured = command_line_option(option), ansible_setting(setting)
         is_file = name.endswith("_file")
         if value and value != (os.path.realpath(configured) if is_file and configured else configured):
             connection[name] = value
     names = [name for name in set_variables if name.startswith("ansible_")]
-    secrets = [name for name in names if _SECRET.search(name) or "Encrypted" in type(set_variables[name]).__name__]
+    secrets = [name for name in names if _SECRET.search(name) or is_vaulted(set_variables[name])]
     values = {name: hostvars[host][name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # without the tags of ansible-core
     return connection, tuple(secrets)

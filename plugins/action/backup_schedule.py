@@ -27,9 +27,9 @@ class ActionModule(Action):
     def act(self, options: Result, variables: Result) -> Result:
         schedule = options.pop("schedule", None)
         if options.get("every"):
-            # Paths are those of the host.
+            # Paths are those of the host. With no_log, Ansible would mask each of restic's values in all later output.
             spec = {
-                name: {**option, "type": "str"} if option["type"] == "path" else option
+                name: {**option, "type": "str" if option["type"] == "path" else option["type"], "no_log": False}
                 for name, option in argument_spec().items()
             }
             _validated, arguments = self.validate_argument_spec(argument_spec=spec)
@@ -37,7 +37,7 @@ class ActionModule(Action):
             if text:
                 raise InvalidInput(text)
             schedule = schedule_of(arguments)
-            options = {name: arguments[name] for name in ("service", "config_dir")}
+            options = {name: arguments[name] for name in ("service", "config_dir", "release_dir", "owner")}
         elif schedule:
             secrets = [options.pop(name, None) for name in ("restic", "user", "password")]
             schedule = {**schedule, "environment": backup.timer_environment(*secrets)} if schedule["every"] else {}

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..plugin_utils._action import Action, Result
+from ..plugin_utils._compat import raw_variables
 from ..plugin_utils._history.reader import readers_of
 from ..plugin_utils._history.table import text_of, with_times
 from ..plugin_utils._output import command, show
@@ -24,7 +25,7 @@ class ActionModule(Action):
 
         def results(name: str, field: str) -> dict[str, t.Any]:
             """A field of a registered result, by host."""
-            found = {host: variables["hostvars"].raw_get(host).get(options[name]) or {} for host in hosts}
+            found = {host: raw_variables(variables["hostvars"], host).get(options[name]) or {} for host in hosts}
             return {host: result[field] for host, result in found.items() if field in result}
 
         readers = readers_of(results("logs", "log"))

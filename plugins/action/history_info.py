@@ -13,6 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ..module_utils._duration import moment_before
 from ..module_utils._errors import InvalidInput
 from ..plugin_utils._action import Action, Result
+from ..plugin_utils._compat import hide_connection_output, hide_result
 from ..plugin_utils._history.table import text_of
 from ..plugin_utils._output import command
 
@@ -29,13 +30,13 @@ class ActionModule(Action):
         except ValueError as error:
             raise InvalidInput(f"{error}.") from None
         has_values = boolean(options.get("values") or False, strict=False)
-        if has_values:  # with -vvv, connections print what modules return
-            self._connection._play_context.no_log = True  # noqa: SLF001 - no other way that shows errors
+        if has_values:
+            hide_connection_output(self._connection)
         result = self.call("history_info", options, variables)
         if "changes" in result:
             keys = options.get("keys") or []
             restore = command("quorum.etcd.restore", variables)
             result["msg"] = text_of(result, keys.split(",") if isinstance(keys, str) else keys, restore)
             if has_values:
-                result["_ansible_no_log"] = True
+                hide_result(result)
         return result

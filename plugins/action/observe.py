@@ -6,15 +6,15 @@
 
 from __future__ import annotations
 
+import re
 import socket
 import typing as t
-
-from ansible.utils.unsafe_proxy import wrap_var
 
 from ..module_utils._errors import InvalidInput
 from ..module_utils._model import ObservedHost, decode
 from ..plugin_utils._action import Result
-from ..plugin_utils._arguments import VERSION, ValidatingAction, is_selected
+from ..plugin_utils._arguments import VERSION, ValidatingAction
+from ..plugin_utils._compat import as_data, read_pipelining
 from ..plugin_utils._desired.backup import digest, schedule, timer_environment, timer_options
 from ..plugin_utils._desired.member import kept_version, unset_address
 from ..plugin_utils._desired.settings_table import NEWEST
@@ -24,7 +24,7 @@ from ..plugin_utils._restore_source import moment_to_restore
 from ..plugin_utils._task_variables import spec_of
 
 # The other options are the module's.
-_OWN = ("spec", "earlier", "restic", "installs_client", "validated", "required_tag")
+_OWN = ("spec", "earlier", "restic", "installs_client", "validated")
 # What the options of the module need of a host's variables, and those with the same names.
 _SAME = (
     *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
@@ -35,6 +35,8 @@ NEEDED = (
     *("python_client", "python_requirements", "reached_at"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )
+# What sudo, su and doas print if they refuse to run without a terminal. The words are the same in most translations.
+_NEEDS_TERMINAL = re.compile(r"\b(sudo|su|doas): |\btty\b|\bterminal\b", re.IGNORECASE)
 _TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-file", "key-file", "trusted-ca-file"))
 
 
@@ -42,13 +44,13 @@ class ActionModule(ValidatingAction):
     """Validates the variables, runs the module ``server_info``, and evaluates variables with its result."""
 
     def act(self, options: Result, variables: Result) -> Result:
-        spec, earlier, restic, installs_client, validated, required_tag = (options.pop(name, None) for name in _OWN)
+        spec, earlier, restic, installs_client, validated = (options.pop(name, None) for name in _OWN)
         result: Result = {}
         if validated:
             own = self.variables_of(variables)
         else:
-            result, own = self.validate(required_tag, variables)
-            if result.get("failed") or not is_selected(self._task, required_tag, variables):
+            result, own = self.validate(variables)
+            if result.get("failed"):
                 return result
         unknown = sorted({str(spec), *variables.get(spec, {}).values()} - set(variables))
         if unknown:
@@ -80,7 +82,7 @@ class ActionModule(ValidatingAction):
         # A generator: names are only looked up for hosts whose members have no address yet.
         reached_at = (address for name in names for address in addresses_of(name, by_name=by_ssh))
         observed["address"] = unset_address(shown, reached_at)
-        own = own.changed({OBSERVED: wrap_var(observed), **unset})
+        own = own.changed({OBSERVED: as_data(observed), **unset})
         observed["spec"] = spec_of(own, variables[spec], unset_version)
         warned = [*result.get("warnings", ()), *observed.get("warnings", ())]
         return {**result, **observed, **({"warnings": warned} if warned else {})}
@@ -91,20 +93,17 @@ class ActionModule(ValidatingAction):
     def _observe(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
         """Run the module; with pipelining, unless the user has decided on that.
 
-        A sudo that requires a terminal does not start the module then. The module only reads, so it can be run again.
+        A sudo that requires a terminal does not start the module then, so the module is sent again without pipelining.
         """
-        try:
-            pipelining, origin = self._connection.get_option_and_origin("pipelining", hostvars=variables)
-        except KeyError:  # the connection has no such option
-            pipelining, origin = False, ""
-        if origin == "default":
+        pipelining = read_pipelining(self._connection, variables)
+        if pipelining is None:
             self._connection.set_option("pipelining", True)
             observed = self.call("server_info", options, variables)
-            if "module_stdout" not in observed:
+            if not _NEEDS_TERMINAL.search(f"{observed.get('module_stderr')}{observed.get('module_stdout')}"):
                 return {**observed, "pipelining": True}
             self._connection.set_option("pipelining", False)
         observed = self.call("server_info", options, variables)
-        return {**observed, "pipelining": pipelining}
+        return {**observed, "pipelining": bool(pipelining)}
 
 
 def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:

@@ -10,12 +10,12 @@ import traceback
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible.utils.unsafe_proxy import wrap_var
 
 from ..module_utils._errors import QuorumError, Refused
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._cluster_plan import Run, plan_cluster
 from ..plugin_utils._clusters import errors_between
+from ..plugin_utils._compat import as_data, raw_variables
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._host_plan import tasks_of
@@ -63,7 +63,7 @@ class ActionModule(Action):
         if not arguments["client_installed"] and any(host.client_missing for host in run.hosts):
             waiting = {host: former["hosts"].get(host, {}) for host in variables["ansible_play_batch"]}
             return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": former["client_urls"]}
-        texts, warned = keep_out(directories_of(run.hosts), inventory_sources(), check_mode=run.check_mode)
+        texts, warned = keep_out(directories_of(run.hosts), inventory_sources(variables), check_mode=run.check_mode)
         parts, client_urls = strangers(run.hosts, variables), dict(former["client_urls"])
         for name, members in clusters.items():
             number = round_of(members, former["hosts"]) if arguments["again"] else 0
@@ -93,7 +93,7 @@ class ActionModule(Action):
 
         def evaluated(host: str, version: str, address: str) -> dict[str, t.Any]:
             own = variables_of(host)
-            observed = {**own.raw[OBSERVED], "address": wrap_var(address)}
+            observed = {**own.raw[OBSERVED], "address": as_data(address)}
             changed = own.changed({"etcd_version": version, OBSERVED: observed})
             fields = spec_of(changed, own.raw[arguments["spec"]], lambda _fields: NEWEST)
             return {**fields, "version": version}
@@ -129,7 +129,7 @@ def strangers(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> 
     return {
         host: failure(fatal("etcd_hosts/incomplete", Refused, host=host))
         for host in map(str, variables["ansible_play_batch"])
-        if host not in known and (hostvars.raw_get(host).get(OBSERVED) or {}).get("spec")
+        if host not in known and (raw_variables(hostvars, host).get(OBSERVED) or {}).get("spec")
     }
 
 

@@ -13,6 +13,7 @@ from ..module_utils._instance.reboot import MACHINE, boot_id, pid_namespace
 from ..module_utils._model import ObservedHost, encode
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._clusters import read_spec
+from ..plugin_utils._compat import raw_variables
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._hosts import PlayHost, known_hosts, play_hosts
 from ..plugin_utils._output import show
@@ -55,7 +56,7 @@ def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars
         groups = [] if known.host in arguments["without_members"] else [Group(key, key in allowing)]
         if known.host in dns_hosts:
             groups.append(Group("DNS servers", is_cluster=False))
-        by_hand = _by_hand(host, observed) if _is_controller(observed, hostvars.raw_get(known.host)) else ""
+        by_hand = _by_hand(host, observed) if _is_controller(observed, raw_variables(hostvars, known.host)) else ""
         places.append(Place(known.host, known.name, known.machine, tuple(groups), observed, by_hand))
     names = {name for place in places for name in (place.host, place.name)} | {ALL}
     unknown = sorted(set(arguments["selected"]) - names)

@@ -33,7 +33,7 @@ class ActionModule(Action):
         text = "\n\n".join(table(cluster, time.time()) for cluster in clusters)
         show(text)
         paths = {os.path.expanduser(arguments["file"]): "etcd_status_file"} if arguments["file"] else {}
-        _notes, warnings = keep_out(paths, inventory_sources(), check_mode=self._task.check_mode)
+        _notes, warnings = keep_out(paths, inventory_sources(variables), check_mode=self._task.check_mode)
         return {
             "changed": False,
             "msg": text,

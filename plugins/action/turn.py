@@ -13,6 +13,7 @@ import typing as t
 from ..module_utils._errors import QuorumError
 from ..module_utils._model import decode
 from ..plugin_utils._action import Result
+from ..plugin_utils._compat import raw_variables
 from ..plugin_utils._hosts import OBSERVED, rescued_failure
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.plan import CERTIFY, HostPlan, Step
@@ -23,6 +24,7 @@ from ..plugin_utils._transfer import TransferringAction
 from ..plugin_utils._turn import Calls, Sign, Timing, outcome, setback, take_turn
 
 _WITHOUT_LOGIN = ("certificate_files", "proxy")  # all other modules talk to etcd
+_REGISTERED = "__etcd_result"  # the variable in which the role registers the result of a turn
 _RETURN_AFTER = 5.0  # seconds after which a server that cannot start has usually failed
 
 
@@ -38,7 +40,7 @@ class ActionModule(TransferringAction):
             host = variables["inventory_hostname"]
             return {"failed": True, "left": True, "msg": f"{', '.join(failed)} failed before. {host} was not changed."}
         host_plan, spec = decode(HostPlan, plan), plan["spec"]
-        creator = variables["hostvars"].raw_get(planned["first"]) if planned["token"] else {}
+        creator = raw_variables(variables["hostvars"], planned["first"]) if planned["token"] else {}
         token, secret = creator.get(arguments["token"]) or {}, arguments["discovery_password"]
         calls = take_turn(
             host_plan,
@@ -77,10 +79,7 @@ class ActionModule(TransferringAction):
     def _failed(self, needed: t.Iterable[str], active: t.Container[str], variables: t.Mapping[str, t.Any]) -> list[str]:
         """The failed hosts that prevent this step, without those that only stopped because of others."""
         failed = [host for host in needed if host not in active]
-        registered = self._task.register
-        if isinstance(registered, dict):  # since ansible-core 2.21, by the names of variables
-            registered = next(iter(registered), "")
-        results = {host: variables["hostvars"].raw_get(host).get(registered) or {} for host in failed}
+        results = {host: raw_variables(variables["hostvars"], host).get(_REGISTERED) or {} for host in failed}
         return [host for host in failed if not results[host].get("left")] or failed
 
     def _call_all(
@@ -127,7 +126,8 @@ def last_change(variables: t.Mapping[str, t.Any]) -> float:
 def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], plan: str) -> set[str]:
     """Those that have not failed since the plan was made, not even if the role is in a block with ``rescue``."""
     variables_by_host = {
-        host: variables["hostvars"].raw_get(host) for host in hosts & set(map(str, variables["ansible_play_hosts"]))
+        host: raw_variables(variables["hostvars"], host)
+        for host in hosts & set(map(str, variables["ansible_play_hosts"]))
     }
     return {
         host

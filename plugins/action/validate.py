@@ -2,16 +2,39 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates a role's variables, and gathers facts first if the variables need them."""
+"""Validates a role's variables and the tags of the run, and gathers facts first if the variables need them."""
 
 from __future__ import annotations
 
+import typing as t
+
 from ..plugin_utils._action import Result
 from ..plugin_utils._arguments import ValidatingAction
+from ..plugin_utils._compat import enclosing_includes
 
 
 class ActionModule(ValidatingAction):
     """For roles and tasks that do not observe the host, which validates the variables, too."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        return self.validate(arguments["required_tag"], variables)[0]
+        required_tag = arguments["required_tag"]
+        if required_tag in variables.get("ansible_skip_tags", ()):
+            role = variables["ansible_role_name"]
+            text = f"All tasks of the role {role} have the tag {required_tag}. Run without --skip-tags {required_tag}."
+            return {"failed": True, "msg": text}
+        result = self.validate(variables)[0]
+        selected = set(variables.get("ansible_run_tags", ()))
+        lost = [] if required_tag in selected else lost_tags(self._task, selected)
+        if lost and not result.get("failed"):
+            warning = (
+                f"Nothing but the variables is looked at: --tags {lost[0]} selects the include, which does not pass "
+                f"its tags on to the role. Add apply: {{tags: {lost[0]}}} to include_role, or use import_role."
+            )
+            result["warnings"] = [warning]
+        return result
+
+
+def lost_tags(task: t.Any, selected: set[str]) -> list[str]:
+    """Return the selected tags of the include around a task, if the tasks in the include have none of them."""
+    tags = next((include.tags for include in enclosing_includes(task)), ())
+    return [] if selected.intersection(task.tags) else sorted(selected.intersection(tags))

@@ -38,10 +38,10 @@ import os
 import time
 import typing as t
 
-from ansible import context
 from ansible.plugins.callback import CallbackBase
 
 from ..module_utils._files import remove_file, write_whole
+from ..plugin_utils._compat import command_line_option, read_task_outcome
 
 _MODE = 0o644
 
@@ -110,15 +110,17 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         """Keep the result."""
         if not ignore_errors:
-            self._failures[result._host.get_name()] = result._result
+            outcome = read_task_outcome(result)
+            self._failures[outcome.host] = outcome.result
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """Keep what the status shows."""
-        if result._task.action == "quorum.etcd.status":  # noqa: SLF001 - no other way
-            self._mixed = mixed(result._result)
+        outcome = read_task_outcome(result)
+        if outcome.action == "quorum.etcd.status":
+            self._mixed = mixed(outcome.result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the file."""
-        content = summary(stats, self._failures, check_mode=bool(context.CLIARGS.get("check")))
+        content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
         write_whole(self._path, json.dumps(content, indent=2) + "\n", _MODE)

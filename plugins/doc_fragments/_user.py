@@ -27,4 +27,10 @@ options:
     type: str
     aliases:
       - login_password
+  new_password:
+    description:
+      - A second password of O(user), which is tried if etcd rejects O(password).
+      - Use it while the password is being changed, when either password may be the valid one.
+    type: str
+    version_added: 1.1.0
 """

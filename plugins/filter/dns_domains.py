@@ -56,25 +56,25 @@ _value:
 
 import typing as t
 
-from ansible.errors import AnsibleFilterError, AnsibleUndefinedVariable
-from ansible.utils.unsafe_proxy import wrap_var
+from ansible.errors import AnsibleUndefinedVariable
 
 
 def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
     """See the documentation above.
 
-    :raises AnsibleFilterError: variables are not valid.
+    :raises FilterFailed: variables are not valid.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._errors import InvalidInput
+    from ..plugin_utils._compat import FilterFailed, as_data
     from ..plugin_utils._dns_records import domains
 
     try:
-        entries: list[dict[str, t.Any]] = wrap_var(domains([(str(host), hostvars[host]) for host in hosts]))
+        entries: list[dict[str, t.Any]] = as_data(domains([(str(host), hostvars[host]) for host in hosts]))
     except InvalidInput as error:
-        raise AnsibleFilterError(str(error)) from None
+        raise FilterFailed(str(error)) from None
     except AnsibleUndefinedVariable as error:
-        raise AnsibleFilterError(
+        raise FilterFailed(
             f"Cannot create DNS records: {error}. This happens before facts are gathered: if etcd_address, etcd_name, "
             "etcd_dns_addresses or etcd_settings use facts, gather them in an earlier play."
         ) from None

@@ -54,23 +54,21 @@ _value:
 
 import typing as t
 
-from ansible.errors import AnsibleFilterError
-from ansible.utils.unsafe_proxy import wrap_var
-
 
 def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
     """See the documentation above.
 
-    :raises AnsibleFilterError: variables are not valid.
+    :raises FilterFailed: variables are not valid.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._errors import InvalidInput
+    from ..plugin_utils._compat import FilterFailed, as_data
     from ..plugin_utils._targets import targets
 
     try:
-        entries: list[dict[str, t.Any]] = wrap_var(targets([(str(host), hostvars[host]) for host in hosts]))
+        entries: list[dict[str, t.Any]] = as_data(targets([(str(host), hostvars[host]) for host in hosts]))
     except InvalidInput as error:
-        raise AnsibleFilterError(str(error)) from None
+        raise FilterFailed(str(error)) from None
     return entries
 
 

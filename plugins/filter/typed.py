@@ -49,22 +49,21 @@ _value:
 
 import typing as t
 
-from ansible.errors import AnsibleFilterError
-
+from ..plugin_utils._compat import FilterFailed
 from ..plugin_utils._desired.parse import TYPES
 
 
 def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its option
     """See the documentation above.
 
-    :raises AnsibleFilterError: the value cannot be converted. The message does not contain it, as it may be vaulted.
+    :raises FilterFailed: the value cannot be converted. The message does not contain it, as it may be vaulted.
     """
     if type not in TYPES:
-        raise AnsibleFilterError(f"{type!r} is not a type that a value can get. Use {' or '.join(TYPES)}.")
+        raise FilterFailed(f"{type!r} is not a type that a value can get. Use {' or '.join(TYPES)}.")
     try:
         return TYPES[type](value)
     except ValueError as error:
-        raise AnsibleFilterError(f"The value is {error}.") from None
+        raise FilterFailed(f"The value is {error}.") from None
 
 
 class FilterModule:

@@ -72,12 +72,12 @@ import urllib.parse
 
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
-from ansible.utils.unsafe_proxy import wrap_var
 
 from ..module_utils._client.cluster import on_any
 from ..module_utils._client.keys import connected
 from ..module_utils._client.transport import Connection
 from ..module_utils._errors import QuorumError
+from ..plugin_utils._compat import as_data
 from ..plugin_utils._inventory_dir import existing
 
 _FILES = ("ca_path", "client_cert", "client_key")
@@ -109,7 +109,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
             if self.get_option("cache"):
                 self._cache[key] = members
         for member in members:
-            self._add(wrap_var(member))  # never a template; a cache does not keep that
+            self._add(as_data(member))  # never a template; a cache does not keep that
 
     def _path(self, option: str, value: str, inventory: str) -> str:
         """The path in an option, relative to the inventory file. Earlier versions took the working directory."""
@@ -146,6 +146,6 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         for group_name in (group, groups[member["role"]]):
             inventory.add_host(name, group=inventory.add_group(group_name))
         address = urllib.parse.urlsplit(member["peer_urls"][0]).hostname
-        inventory.set_variable(name, "ansible_host", wrap_var(address))
+        inventory.set_variable(name, "ansible_host", as_data(address))
         for key in ("id", "client_urls", "peer_urls"):
             inventory.set_variable(name, f"etcd_member_{key}", member[key])

@@ -105,12 +105,12 @@ _raw:
 
 import typing as t
 
-from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._argspec import connection_of
 from ..module_utils._client.keys import connected, read_keys
 from ..module_utils._errors import QuorumError
+from ..plugin_utils._compat import LookupFailed, flatten_terms
 
 
 class LookupModule(LookupBase):
@@ -121,7 +121,7 @@ class LookupModule(LookupBase):
     ) -> list[t.Any]:
         """See the documentation above.
 
-        :raises AnsibleLookupError: a key does not exist, or etcd cannot be read.
+        :raises LookupFailed: a key does not exist, or etcd cannot be read.
         """
         # Ansible hands over variables as they are written, with their templates.
         templar: t.Any = self._templar
@@ -132,10 +132,10 @@ class LookupModule(LookupBase):
             connection = connection_of(params)
             with connected(self.get_option("endpoints"), connection, "gateway") as clients:
                 return [
-                    self._read(clients, str(key), required="default" not in options) for key in self._flatten(terms)
+                    self._read(clients, str(key), required="default" not in options) for key in flatten_terms(terms)
                 ]
         except QuorumError as error:
-            raise AnsibleLookupError(str(error)) from None  # Ansible would add the message of each cause
+            raise LookupFailed(str(error)) from None  # Ansible would add the message of each cause
 
     def _read(self, clients: t.Sequence[t.Any], key: str, *, required: bool) -> t.Any:
         prefix = self.get_option("prefix")
@@ -145,5 +145,5 @@ class LookupModule(LookupBase):
         if entries:
             return entries[0]["value"]
         if required:
-            raise AnsibleLookupError(f"etcd has no key {key!r}. Set default to allow that.")
+            raise LookupFailed(f"etcd has no key {key!r}. Set default to allow that.")
         return self.get_option("default")

@@ -43,9 +43,9 @@ _raw:
 import os
 import typing as t
 
-from ansible import context
-from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
+
+from ..plugin_utils._compat import LookupFailed, command_line_option, flatten_terms
 
 _NO_RUN = ("syntax", "listhosts", "listtasks", "listtags")
 _DEFAULT = "/etc/ansible/hosts"
@@ -55,21 +55,24 @@ class LookupModule(LookupBase):
     """See the documentation above."""
 
     def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
-        """:raises AnsibleLookupError: a group has no hosts."""
+        """:raises LookupFailed: a group has no hosts."""
         self.set_options(var_options=variables, direct=kwargs)
         groups = (variables or {}).get("groups", {})
-        names: list[str] = self._flatten(terms)
+        sources = (variables or {}).get("ansible_inventory_sources") or ()
+        names: list[str] = flatten_terms(terms)
         for name in names:
-            _require(groups, name, self.get_option("instead"))
+            _require(groups, name, self.get_option("instead"), sources)
         return names
 
 
-def _require(groups: t.Mapping[str, t.Sequence[str]], name: str, instead: t.Sequence[str]) -> None:
+def _require(
+    groups: t.Mapping[str, t.Sequence[str]], name: str, instead: t.Sequence[str], sources: t.Sequence[str]
+) -> None:
     hosts = set(groups.get("all", ()))
     others = {host for group in instead for host in groups.get(group, ())}
-    if groups.get(name) or (hosts and hosts <= others) or any(context.CLIARGS.get(option) for option in _NO_RUN):
+    if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _NO_RUN)):
         return
-    raise AnsibleLookupError(f"Nothing was done: {_reason(name, context.CLIARGS.get('inventory') or (), hosts)}")
+    raise LookupFailed(f"Nothing was done: {_reason(name, sources, hosts)}")
 
 
 def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:

@@ -15,8 +15,9 @@ from ansible.module_utils.common.parameters import env_fallback
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
 from ._client.transport import Connection
-from ._errors import InvalidInput, QuorumError, reporting_errors
+from ._errors import InvalidInput, QuorumError
 from ._model import fill
+from ._secret_options import hide_secret_options
 
 Result = t.Dict[str, t.Any]
 
@@ -40,16 +41,17 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     ``errors`` are more kinds of errors with messages for users, besides ``QuorumError``.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
-    with reporting_errors(module):
-        try:
-            result = {"changed": False, **act(module)}
-        except errors as error:
-            raise QuorumError(str(error)) from error
+    try:
+        result = {"changed": False, **act(module)}
+    except QuorumError as error:
+        module.fail_json(msg=str(error), remedy=error.remedy, **error.details, **hide_secret_options(module))
+    except errors as error:
+        module.fail_json(msg=str(error), remedy="", **hide_secret_options(module))
     for warning in result.pop("warnings", ()):
         module.warn(warning)
     if not module._diff:
         result.pop("diff", None)
-    module.exit_json(**result)
+    module.exit_json(**result, **hide_secret_options(module))
 
 
 def difference(name: str, before: t.Any, after: t.Any) -> Result:
@@ -77,13 +79,11 @@ def connection_spec() -> ArgumentSpec:
             "no_log": True,
             "fallback": (_password_fallback, []),
         },
+        "new_password": {"type": "str", "no_log": True},
         "cluster_id": {"type": "str"},
         "timeout": {"type": "float", "default": 5.0},
         "transport": {"type": "str", "choices": ["auto", "gateway", "grpc"], "default": "auto"},
     }
-    # Not documented: tried if the password is refused, while the role is changing it.
-    if basic._ANSIBLE_ARGS and "new_password" in basic._load_params():  # noqa: SLF001 - no other way
-        options["new_password"] = {"type": "str", "no_log": True}
     return ArgumentSpec(options, required_by={"client_key": ["client_cert"]})
 
 

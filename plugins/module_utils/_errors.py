@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The exceptions of this collection, and how a module reports them.
+"""The exceptions of this collection.
 
 ``message`` contains what failed, for which object and why; ``remedy`` what to do about it, and may be empty if that is
 obvious.
@@ -10,11 +10,7 @@ obvious.
 
 from __future__ import annotations
 
-import contextlib
-import functools
 import typing as t
-
-_HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"  # as Ansible shows it
 
 
 class QuorumError(Exception):
@@ -96,57 +92,3 @@ class OtherCluster(Rejected):
 
 class ForVoters(Rejected):
     """A learner received a request that only voters serve."""
-
-
-class FailsJson(t.Protocol):
-    """The part of ``AnsibleModule`` that is used here."""
-
-    def fail_json(self, msg: str, **kwargs: t.Any) -> t.NoReturn:
-        pass
-
-
-def _hide_options(module: t.Any) -> None:
-    """Hide secret options themselves, instead of their values wherever these occur in the result.
-
-    With the password ``app``, Ansible would return the key ``/apps/apple`` as ``/********s/********le``. The results of
-    this collection have no passwords. Values in dictionaries are left to Ansible: they may be in the log of a server.
-    """
-    secrets: list[t.Any] = []
-    shown = _shown(getattr(module, "argument_spec", None) or {}, getattr(module, "params", None) or {}, secrets)
-    if secrets:
-        in_dictionaries = {str(value) for secret in secrets if isinstance(secret, dict) for value in secret.values()}
-        module.no_log_values -= {secret for secret in secrets if isinstance(secret, str)} - in_dictionaries
-        for finish in ("exit_json", "fail_json"):
-            setattr(module, finish, functools.partial(getattr(module, finish), invocation={"module_args": shown}))
-
-
-def _shown(
-    specs: t.Mapping[str, t.Mapping[str, t.Any]], options: t.Mapping[str, t.Any], secrets: list[t.Any]
-) -> dict[str, t.Any]:
-    """The options and their suboptions without the secret ones, whose values are added to ``secrets``."""
-    spec_of = {word: spec for name, spec in specs.items() for word in (name, *spec.get("aliases", ()))}
-    shown = dict(options)
-    for name, value in options.items():
-        spec = spec_of.get(name, {})
-        if value and spec.get("no_log"):
-            secrets.append(value)
-            shown[name] = _HIDDEN
-        elif value and spec.get("options"):
-            entries = [
-                _shown(spec["options"], entry, secrets) for entry in (value if isinstance(value, list) else (value,))
-            ]
-            shown[name] = entries if isinstance(value, list) else entries[0]
-    return shown
-
-
-@contextlib.contextmanager
-def reporting_errors(module: FailsJson) -> t.Iterator[None]:
-    """Report a ``QuorumError`` as the module's failure, with ``msg``, ``remedy`` and its details.
-
-    From here on, the module's result is exact, see ``_hide_options``.
-    """
-    _hide_options(module)
-    try:
-        yield
-    except QuorumError as error:
-        module.fail_json(msg=str(error), remedy=error.remedy, **error.details)

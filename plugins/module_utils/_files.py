@@ -93,7 +93,7 @@ def changed_at(path: str) -> float:
         return 0.0
 
 
-def write_whole(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
+def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
     """Replace a file atomically, also with respect to a crash of the machine.
 
     ``errors`` is the handler for text that is not valid UTF-8, such as ``surrogateescape``.
@@ -103,8 +103,8 @@ def write_whole(path: str, text: str, mode: int, *, errors: str = "strict") -> N
     directory, name = os.path.split(path)
     descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
     try:
-        with open(descriptor, "w", encoding="utf-8", errors=errors) as file:
-            file.write(text)
+        with open(descriptor, "wb") as file:
+            file.write(content if isinstance(content, bytes) else content.encode(errors=errors))
             os.fchmod(file.fileno(), mode)
         move_whole(temporary, path)
     except OSError:

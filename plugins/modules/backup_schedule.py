@@ -38,6 +38,22 @@ options:
         the files of the timer.
     type: path
     required: true
+  release_dir:
+    description: The directory in which the host tool is installed, which timer and service run.
+    type: path
+    default: /opt/etcd
+    version_added: 1.1.0
+  owner:
+    description:
+      - The system user of the server. If O(config_dir) or O(release_dir) belongs to this user, it is given to root.
+      - The module fails if another user can write to these directories, because root runs code from them.
+    type: str
+    default: etcd
+    version_added: 1.1.0
+  host_tool:
+    description: The host tool in Base64. The action plugin sets this option. Tasks need not set it.
+    type: str
+    version_added: 1.1.0
   every:
     description: How often a snapshot is taken, such as V(15m), V(1h) or V(1d).
     type: str
@@ -148,16 +164,20 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._errors import reporting_errors
+from ..module_utils._argspec import ArgumentSpec, run_module
 from ..module_utils._files import changing
+from ..module_utils._instance.host_tool import DEFAULT_DIRECTORY, HostTool
 from ..module_utils._instance.schedule import Schedule, shown
 
 
 def argument_spec() -> dict[str, dict[str, t.Any]]:
-    """The module's options. All but the first three are for the action plugin, which makes ``files`` from them."""
+    """Return the module's options. The action plugin makes ``files`` from the options that follow it."""
     return {
         "service": {"type": "str", "required": True},
         "config_dir": {"type": "path", "required": True},
+        "release_dir": {"type": "path", "default": DEFAULT_DIRECTORY},
+        "owner": {"type": "str", "default": "etcd"},
+        "host_tool": {"type": "str", "no_log": True},
         "files": {"type": "dict", "default": {}, "no_log": True},
         "every": {"type": "str"},
         "log_every": {"type": "str", "default": "1m"},
@@ -174,21 +194,24 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
     }
 
 
-def main() -> None:
-    module = AnsibleModule(argument_spec=argument_spec(), supports_check_mode=True)
+def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
-    schedule = Schedule(params["service"], params["config_dir"], module.run_command)
+    tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
+    schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
     before, after = schedule.text(), shown(params["files"])
-    module.no_log_values -= set(params["files"].values())  # only the environment has secrets, and is not returned
-    with reporting_errors(module), changing(params["config_dir"], "written"):
+    with changing(params["config_dir"], "written"):
         if params["files"]:
             problem = schedule.repository_problem(params["files"], check_mode=module.check_mode)
             if problem:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")
-            actions = schedule.write(params["files"], check_mode=module.check_mode)
+            actions = schedule.write(params["files"], check_mode=module.check_mode, service_user=params["owner"])
         else:
             actions = schedule.remove(check_mode=module.check_mode)
-    module.exit_json(changed=bool(actions), actions=actions, diff={"before": before, "after": after})
+    return {"changed": bool(actions), "actions": actions, "diff": {"before": before, "after": after}}
+
+
+def main() -> None:
+    run_module(act, ArgumentSpec(argument_spec()))
 
 
 if __name__ == "__main__":

@@ -465,7 +465,6 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
 
 def act(module: AnsibleModule) -> Result:
-    module.no_log_values -= set(map(str, module.params["restic"].values()))  # errors of restic have no secrets
     os.nice(_NICE)
     return history(module.params, module.run_command)
 

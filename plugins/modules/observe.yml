@@ -9,7 +9,6 @@ DOCUMENTATION:
   description:
     - Validates the variables like M(quorum.etcd.validate), runs M(quorum.etcd.server_info) on the host, and then
       evaluates the variables that describe the desired member, as some of them depend on the observed state.
-    - The task has the tag C(always). If a run has tags that do not select the other tasks, it only validates.
     - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. M(quorum.etcd.plan) and
       M(quorum.etcd.status) read its result, which must be registered as C(__etcd_observed).
   extends_documentation_fragment:
@@ -31,9 +30,6 @@ DOCUMENTATION:
       description: Whether the run has validated the variables before.
       type: bool
       default: false
-    required_tag:
-      description: See O(quorum.etcd.validate#module:required_tag).
-      type: str
     earlier:
       description:
         - A result from earlier in the same run. If it is of the same running server, the host is not observed again.

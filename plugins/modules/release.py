@@ -199,6 +199,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._argspec import ArgumentSpec, difference, run_module
 from ..module_utils._background import OPTIONS, in_background
+from ..module_utils._compat import mask
 from ..module_utils._install.desired import UPSTREAM, DesiredRelease, desired_release, passwords, programs
 from ..module_utils._install.download import UrlFetcher
 from ..module_utils._install.go_build import GoBuilder
@@ -256,7 +257,7 @@ def _failures(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
-    module.no_log_values.update(passwords([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
+    mask(module, passwords([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
     run = functools.partial(module.run_command, handle_exceptions=False)
     machine, cache = os.uname().machine, params["cache"] or ""
     fetcher = UrlFetcher(params["timeout"])

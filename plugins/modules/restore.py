@@ -522,7 +522,6 @@ STATES: dict[str, t.Callable[[AnsibleModule], Result]] = {
 
 
 def act(module: AnsibleModule) -> Result:
-    module.no_log_values -= set(map(str, module.params["restic"].values()))  # errors of restic have no secrets
     if module.params["state"] == "listed":
         return looked_up(module)
     with locked(module):

@@ -241,6 +241,12 @@ options:
       - Why the server is changed, for the last changes that C(quorum.etcd.status) shows. Defaults to what was done.
     type: str
     version_added: 1.1.0
+  host_tool:
+    description:
+      - The host tool in Base64, which the module installs in O(release_dir) for the command C(etcd-away).
+      - The action plugin sets this option. Tasks need not set it.
+    type: str
+    version_added: 1.1.0
 notes:
   - The server is reached at the addresses in O(environment). O(endpoints) is not used.
   - Concurrent runs on the same instance wait for each other, for up to O(gate_timeout) plus O(start_timeout).
@@ -383,7 +389,6 @@ put_back:
 
 import dataclasses
 import os
-import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -398,37 +403,18 @@ from ..module_utils._argspec import (
     run_module,
 )
 from ..module_utils._background import OPTIONS, in_background
-from ..module_utils._client.cluster import check_endpoints
-from ..module_utils._cluster.lock import Lock
-from ..module_utils._errors import InvalidInput, Refused, ServerFailed
+from ..module_utils._errors import InvalidInput, Refused
 from ..module_utils._instance import datadir as _datadir
-from ..module_utils._instance import process as _process
-from ..module_utils._instance.containers import Programs
-from ..module_utils._instance.environment import text_of
-from ..module_utils._instance.files import PREVIOUS, note_change
-from ..module_utils._instance.instance import (
-    DesiredServer,
-    connector,
-    decommission,
-    engine_of,
-    files_of,
-    instance_of,
-    owner_of,
-    paths_of,
-    places_of_data,
-    process_observer,
-    service_of,
-    stop,
-)
-from ..module_utils._instance.keepers import Keepers
-from ..module_utils._instance.observe import digests
+from ..module_utils._instance.files import PREVIOUS
+from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
 from ..module_utils._instance.relocation import Places, how_far, planned
 from ..module_utils._instance.schedule import Schedule
+from ..module_utils._instance.startup_files import digests
 from ..module_utils._model import fill, hides
-from ..module_utils._rollout.absence import Absence
+from ..module_utils._rollout.absence import change_absence
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.handover import Handover
-from ..module_utils._rollout.relay import reachable
+from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.update import ServerUpdate
 
 
@@ -475,6 +461,7 @@ def server_spec() -> ArgumentSpec:
         "run": {"type": "str"},
         "former_boot": {"type": "str"},
         "reason": {"type": "str"},
+        "host_tool": {"type": "str", "no_log": True},
         **OPTIONS,
     }
     return ArgumentSpec(
@@ -499,8 +486,8 @@ def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
             remedy="Use a password that is not part of a name, token, path or URL.",
         )
     if bootstrap is not None:
-        bootstrap = _stringify({**bootstrap, **(params["bootstrap_secrets"] or {})})
-    environment = _stringify(params["environment"])
+        bootstrap = stringify({**bootstrap, **(params["bootstrap_secrets"] or {})})
+    environment = stringify(params["environment"])
     return fill(
         UpdateRequest,
         params,
@@ -508,40 +495,13 @@ def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
         environment=environment,
         data_dir=environment.get("ETCD_DATA_DIR") or params["data_dir"],
         bootstrap=bootstrap,
-        etcdctl=_stringify(params["etcdctl_environment"]),
+        etcdctl=stringify(params["etcdctl_environment"]),
         simultaneous=params["simultaneous"] or params["phase"] == "start",
     )
 
 
 def context_of(module: AnsibleModule) -> Context:
-    instance = instance_of(module.params)
-    owner = owner_of(module.params)
-    service = service_of(instance, module.run_command)
-    return Context(
-        service=service,
-        files=files_of(instance, module.run_command, owner=owner, dry=module.check_mode),
-        owner=owner,
-        run=module.run_command,
-        connect=connector(
-            instance,
-            connection_of(module.params),
-            module.run_command,
-            transport=module.params["transport"],
-            desired=DesiredServer(_stringify(module.params["environment"] or {}), module.params["unit"] or ""),
-        ),
-        check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
-        observe=process_observer(service),
-        data=lambda path, wal_path: _datadir.observe(
-            path, wal_path=wal_path, last_index=module.params["last_index"] is not None
-        ),
-        move_aside=lambda path: _datadir.move_aside(path, now=time.time()),
-        clock=time,
-        reachable=reachable,
-        listeners=_process.listeners,
-        keepers=Keepers(service, module.run_command),
-        programs=Programs(engine_of(instance, module.run_command), module.run_command),
-        lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
-    )
+    return build_context(module.params, module.run_command, connection_of(module.params), check_mode=module.check_mode)
 
 
 def result_of(update_result: UpdateResult) -> dict[str, t.Any]:
@@ -560,35 +520,9 @@ def _text(value: t.Any) -> str:
     return f"{value}".rstrip("\n") + "\n" if value else ""
 
 
-def _stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Convert numbers and booleans from YAML to the strings that etcd expects."""
-    return {key: text_of(value) for key, value in environment.items()}
-
-
 def update(module: AnsibleModule) -> UpdateResult:
-    params, context = module.params, context_of(module)
-    longest_update = params["gate_timeout"] + params["start_timeout"]
-    with context.files.locked(longest_update, make=params["state"] == "started"):
-        try:
-            update_result = _update(module, context)
-        except ServerFailed as failure:
-            outcome = "failed, and was rolled back" if failure.details.get("rolled_back") else "failed"
-            keys = [change["key"] for change in failure.details.get("changes", ())]
-            _note(context, params["reason"] or "update", keys, outcome, run=params["run"])
-            raise
-        # The phase that only waits belongs to a change that is noted already.
-        if update_result.changed and not module.check_mode and params["phase"] != "wait":
-            keys = [change.key for change in update_result.changes]
-            _note(context, params["reason"] or ", ".join(update_result.actions), keys, run=params["run"])
-        return update_result
-
-
-def _note(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
-    """Note a change with the settings that differed, unless the host does not have the instance any more."""
-    settings = ", ".join(key for key in keys if key.startswith("ETCD_"))
-    if context.files.is_managed():
-        text = "; ".join(filter(None, (f"{text}: {settings}" if settings else text, outcome)))
-        note_change(context.files.config_dir, text, time.time(), run)
+    context = context_of(module)
+    return run_locked(context, module.params, lambda: _update(module, context))
 
 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
@@ -610,7 +544,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
             returned.actions += schedule.remove(check_mode=module.check_mode)
         return returned
     if params["state"] in ("away", "back"):
-        return _absence(module, context)
+        return change_absence(context, params, check_mode=module.check_mode)
     process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
     data_dir, wal_dir = places_of_data(instance_of(params), context.service, written, process)
     data = context.data(data_dir, wal_dir)
@@ -642,21 +576,8 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     return UpdateResult(actions=actions, member_id=data.member_id)
 
 
-def _absence(module: AnsibleModule, context: Context) -> UpdateResult:
-    params, written = module.params, context.files.observed().environment or {}
-    data_dir = written.get("ETCD_DATA_DIR") or params["data_dir"]
-    request = fill(UpdateRequest, params, action="start", environment=written, data_dir=data_dir)
-    absence = Absence(context, request, check_mode=module.check_mode)
-    return absence.begin() if params["state"] == "away" else absence.end(params["former_boot"] or "")
-
-
 def _copies_data(module: AnsibleModule) -> bool:
-    """Whether the server's data has to be copied to another file system, while the module may return.
-
-    Code that Ansible has sent is gone then, but not that of the program which the host keeps.
-    """
-    if not getattr(__spec__.loader, "archive", "/proc").startswith("/proc"):
-        return False
+    """Return whether the server's data has to be copied to another file system."""
     context, request = context_of(module), request_of(module.params)
     written = context.files.parse(context.files.environment() or "") or None
     process = None if written else context.observe(context.service.observed().main_pid)
@@ -678,6 +599,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
     may_copy = params["state"] == "started" and params["return_after"] and not module.check_mode
     if params["job"] or (may_copy and _copies_data(module)):
+        # Ansible deletes the module's code when the module returns, so the background process cannot import this later.
+        from ..module_utils._client import grpc  # noqa: F401  # pylint: disable=unused-import
+
         return in_background(work, progress, params)
     return work()
 

@@ -74,6 +74,12 @@ options:
     description: A digest of the desired timer for snapshots.
     type: str
     default: ""
+  host_tool_checksum:
+    description:
+      - The checksum of the collection's host tool, with which the installed tool is compared for RV(server.files.away).
+      - The action plugin sets this option. Tasks need not set it.
+    type: str
+    version_added: 1.1.0
   moment:
     description: A time in seconds since the epoch, see RV(server.backup.reached).
     type: float
@@ -401,7 +407,7 @@ server:
           version_added: 1.1.0
           sample: ""
         away:
-          description: Whether the command C(etcd-away) of this instance is the one that this version writes.
+          description: Whether the command C(etcd-away) of this instance and the host tool are up to date.
           type: bool
           version_added: 1.1.0
           sample: true
@@ -1129,6 +1135,8 @@ remedy:
 import dataclasses
 import typing as t
 
+from ansible.module_utils.basic import AnsibleModule
+
 from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, instance_spec, run_module
 from ..module_utils._instance.instance import (
     connector,
@@ -1141,9 +1149,6 @@ from ..module_utils._instance.instance import (
 from ..module_utils._instance.observe import BackupPlace, observe
 from ..module_utils._instance.performance import measure
 from ..module_utils._model import encode
-
-if t.TYPE_CHECKING:
-    from ansible.module_utils.basic import AnsibleModule
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -1202,6 +1207,7 @@ def main() -> None:
         "backup_dir": {"type": "path"},
         "cluster": {"type": "str", "default": "etcd"},
         "backup_digest": {"type": "str", "default": "", "no_log": True},
+        "host_tool_checksum": {"type": "str"},
         "verify_backup": {"type": "bool", "default": False},
         "moment": {"type": "float"},
         "performance": {"type": "bool", "default": False},

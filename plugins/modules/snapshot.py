@@ -229,7 +229,6 @@ def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -
 def run(module: AnsibleModule) -> dict[str, t.Any]:
     """Take the snapshot, and store and copy it according to the options."""
     params = module.params
-    module.no_log_values -= set(map(str, params["restic"].values()))  # errors of restic have no secrets
     try:
         keep = seconds_of(params["keep"]) if params["keep"] else 0
     except ValueError as error:

@@ -6,38 +6,26 @@
 
 from __future__ import annotations
 
-import gc
 import os
 import typing as t
 
-from ansible.errors import AnsibleActionFail
 from ansible.module_utils.common.yaml import yaml_load
-from ansible.release import __version__
+from ansible.plugins.action import ActionBase
 
 from ..module_utils._duration import epoch_of
 from ..module_utils._errors import InvalidInput, QuorumError
 from ..module_utils._files import read_text
+from ._compat import CORE
+from ._host_tool import build_archive, tool_checksum
 from ._output import show
-from ._program import ProgramAction
 
 Result = t.Dict[str, t.Any]
-_CORE = tuple(map(int, __version__.split(".")[:2]))
-_OLDEST = (2, 16)
-_PRINTS_LINES = _CORE >= (2, 19)  # before, messages of several lines are JSON in one line
+_PRINTS_LINES = CORE >= (2, 19)  # before, messages of several lines are JSON in one line
 _MODULES = os.path.join(os.path.dirname(os.path.dirname(__file__)), "modules")
 
 
-class Action(ProgramAction):
+class Action(ActionBase):
     """An action plugin of this collection. Its work is in ``act``."""
-
-    def __init_subclass__(cls, **options: t.Any) -> None:
-        """Exclude all existing objects from garbage collection.
-
-        Ansible loads a plugin just before it forks a process for each host. A collection there would copy the memory
-        that these processes share.
-        """
-        super().__init_subclass__(**options)
-        gc.freeze()
 
     def act(self, options: Result, variables: Result) -> Result:
         """The result of the task. ``options`` are valid if the plugin has its documentation in a ``.yml`` file.
@@ -47,12 +35,7 @@ class Action(ProgramAction):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
-        """:raises AnsibleActionFail: an option is invalid, or Ansible is too old, of which it only warns itself."""
-        if _CORE < _OLDEST:
-            raise AnsibleActionFail(
-                f"quorum.etcd needs ansible-core {'.'.join(map(str, _OLDEST))} or newer, and this is {__version__}. "
-                "Nothing was changed. Install a newer one, for example with `pipx install ansible-core`."
-            )
+        """Validate the options, and return the result of ``act``."""
         super().run(tmp, task_vars)
         try:
             result = self.act(self._options(), task_vars or {})
@@ -68,9 +51,10 @@ class Action(ProgramAction):
 
         :raises InvalidInput: the host's Python cannot read the module.
         """
-        result = self.run_program(module, options, variables)
-        if result is None:
-            result = self._execute_module(f"quorum.etcd.{module}", options, task_vars=variables)
+        options = {**options, **host_tool_options(module, options)}
+        result: Result = self._execute_module(
+            f"quorum.etcd.{module}", options, task_vars=variables, **self._execution_options()
+        )
         printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a terminal joins them
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
@@ -80,14 +64,45 @@ class Action(ProgramAction):
             )
         return result
 
+    def _execution_options(self) -> Result:
+        """Return further arguments for ``_execute_module``."""
+        return {}
+
     def _options(self) -> Result:
-        name = type(self).__module__.rpartition(".")[2]
+        # Not type(self): Mitogen derives its own class from each action plugin.
+        plugin = next(base for base in type(self).__mro__ if base.__name__ == "ActionModule" or base is Action)
+        name = plugin.__module__.rpartition(".")[2]
         documentation = read_text(os.path.join(_MODULES, f"{name}.yml"))
         if not documentation:
             return dict(self._task.args)
         documented = yaml_load(documentation)["DOCUMENTATION"]["options"]
         options: Result = self.validate_argument_spec(argument_spec=documented)[1]
         return options
+
+
+class ModuleAction(Action):
+    """Runs ``module`` with the options of the task, as Ansible does for a module without an action plugin."""
+
+    module: str
+    _supports_async = True
+
+    def act(self, options: Result, variables: Result) -> Result:
+        return self.call(self.module, options, variables)
+
+    def _execution_options(self) -> Result:
+        return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
+
+
+def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
+    """Return the options that give a module the host tool or its checksum, if this call of the module needs either."""
+    if options.get("deployment") == "procfile":
+        return {}
+    if module == "server_info":
+        return {"host_tool_checksum": tool_checksum()}
+    starts_server = module == "server" and options.get("state", "started") == "started"
+    if (starts_server and options.get("phase") != "wait") or (module == "backup_schedule" and options.get("files")):
+        return {"host_tool": build_archive()}
+    return {}
 
 
 def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -7,24 +7,21 @@
 from __future__ import annotations
 
 import contextlib
-import copy
 import os
 import re
 import typing as t
 
-from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
 from ansible.module_utils.common.yaml import yaml_load
-from ansible.utils.unsafe_proxy import wrap_var
-from ansible.vars.clean import namespace_facts
 
 from ._action import Action, Result
+from ._compat import as_data, connection_variable_names, with_facts
 from ._desired.parse import TYPES
 from ._desired.proxy import proxy_errors
 from ._desired.settings_table import NEWEST
-from ._task_variables import TaskVariables, includes_of, templates_behind
+from ._task_variables import TaskVariables, templates_behind
 
 VERSION = "etcd_version"
 
@@ -35,9 +32,7 @@ _RULES = {"proxy": proxy_errors}
 _SECRET = re.compile(r"_(users|restic|authorities)\Z")
 _FACT = re.compile(r"\bansible_(?:facts\W{1,3})?(\w*)")
 # Variables of the connection and the command line, which need not be defined.
-_NO_FACTS = {name for names in constants.MAGIC_VARIABLE_MAPPING.values() for name in names} | {
-    "ansible_inventory_sources"
-}
+_NO_FACTS = connection_variable_names() | {"ansible_inventory_sources"}
 
 
 class ValidatingAction(Action):
@@ -51,30 +46,19 @@ class ValidatingAction(Action):
                 return own.changed({VERSION: NEWEST})
         return own
 
-    def validate(self, required_tag: str | None, variables: Result) -> tuple[Result, TaskVariables]:
-        """The result, which has failed if there are errors, and the variables of the host, with its facts."""
+    def validate(self, variables: Result) -> tuple[Result, TaskVariables]:
+        """Return the result, which has failed if there are errors, and the variables of the host, with its facts."""
         own = self.variables_of(variables)
-        if required_tag in variables.get("ansible_skip_tags", ()):
-            role = variables["ansible_role_name"]
-            text = f"All tasks of the role {role} have the tag {required_tag}. Run without --skip-tags {required_tag}."
-            return {"failed": True, "msg": text}, own
         path = f"{variables['role_path']}/meta/argument_specs.yml"
         with open(path, encoding="utf-8") as file:
             spec = yaml_load(file)["argument_specs"]["main"]["options"]
         result: dict[str, t.Any] = {"changed": False}
-        selected = set(variables.get("ansible_run_tags", ()))
-        for lost in [] if required_tag in selected else lost_tags(self._task, selected)[:1]:
-            text = (
-                f"Nothing but the variables is looked at: --tags {lost} selects the include, which does not pass its "
-                f"tags on to the role. Add apply: {{tags: {lost}}} to include_role, or use import_role."
-            )
-            result["warnings"] = [text]
         if lacks_facts(spec, variables):
             gathered: dict[str, t.Any] = self._execute_module("ansible.legacy.setup", {}, task_vars=variables)
             if gathered.get("failed"):
                 return gathered, own
-            facts = result["ansible_facts"] = wrap_var(gathered["ansible_facts"])
-            own = self.variables_of({**variables, **facts, **namespace_facts(facts)})
+            facts = result["ansible_facts"] = as_data(gathered["ansible_facts"])
+            own = self.variables_of(with_facts(variables, facts))
         values: dict[str, t.Any] = {}
         unclear: list[AnsibleError] = []
         for name in filter(variables.__contains__, spec):
@@ -95,20 +79,6 @@ class ValidatingAction(Action):
         if unclear:
             raise unclear[0]
         return result, own
-
-
-def is_selected(task: t.Any, tag: str | None, variables: t.Mapping[str, t.Any]) -> bool:
-    """Whether the run's tags select the tasks after this one, which have ``tag`` instead of the tag ``always``."""
-    others = copy.copy(task)
-    others._tags = [tag] if tag else []  # noqa: SLF001 - it keeps those of its parents
-    selected, skipped = (variables.get(f"ansible_{kind}_tags", ()) for kind in ("run", "skip"))
-    return bool(others.evaluate_tags(selected, skipped, variables))
-
-
-def lost_tags(task: t.Any, selected: set[str]) -> list[str]:
-    """The selected tags of the include around a task, if the tasks in it have none of them."""
-    tags = next((include.tags for include in includes_of(task)), ())
-    return [] if selected.intersection(task.tags) else sorted(selected.intersection(tags))
 
 
 def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[str, t.Any]) -> list[str]:

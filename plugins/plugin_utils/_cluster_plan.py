@@ -15,11 +15,11 @@ import functools
 import os
 import typing as t
 
-from ansible import context
 from ansible.parsing.dataloader import DataLoader
 
 from ..module_utils._model import Desired, ObservedHost, ValidationError
 from ._clusters import Evaluate, gather, is_complete, read_spec, refuse
+from ._compat import command_line_option, raw_variables
 from ._desired.datacenters import check_failover, check_switchover
 from ._desired.member import desired_member
 from ._desired.tls import next_change
@@ -113,7 +113,9 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     if cluster.operation == DESTROY:
         refuse_unknown(cluster, run.hosts)
     hostvars = run.variables["hostvars"]
-    inventories = {os.path.basename(hostvars.raw_get(host).get("inventory_file") or "") for host in cluster.observed}
+    inventories = {
+        os.path.basename(raw_variables(hostvars, host).get("inventory_file") or "") for host in cluster.observed
+    }
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
     cluster = with_own_copies(cluster, inventories - {""})
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
@@ -187,7 +189,7 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     if install_only:
         return _parts(cluster, run, text, list(map(without_turns, hosts)))
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
-    done = done_text(cluster, desired, cluster_plan, run.variables["groups"]) if ends else ""
+    done = done_text(cluster, desired, cluster_plan, run.variables) if ends else ""
     return _parts(cluster, run, text, hosts, done)
 
 
@@ -212,15 +214,15 @@ def unread_notes(cluster: Cluster, run: Run) -> list[str]:
     return [
         f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
         "or use the role quorum.etcd.etcd in a play of your own"
-        for path in unread_variables(list(cluster.observed), run.variables, context.CLIARGS, run.loader)
+        for path in unread_variables(list(cluster.observed), run.variables, command_line_option("args"), run.loader)
     ]
 
 
 def done_text(
-    cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, groups: t.Mapping[str, t.Collection[str]]
+    cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
 ) -> str:
     """What to print once the plan is carried out. Playbooks have to be told if a group is not called etcd."""
-    hosts = {member.host for member in desired}
+    hosts, groups = {member.host for member in desired}, variables["groups"]
     own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
     group = own[0] if own and "etcd" not in own else ""
     members = [
@@ -228,7 +230,7 @@ def done_text(
         for member in desired
         if member.host not in cluster_plan.proxies and member.name not in cluster.specs[0].remove
     ]
-    status = command("quorum.etcd.status", {"etcd_inventory_group": group})
+    status = command("quorum.etcd.status", {**variables, "etcd_inventory_group": group})
     return members_text(cluster_plan.cluster, members, cluster_plan.proxies, status)
 
 

@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 from ..module_utils._cluster.quorum import listed_members
 from ..module_utils._files import read_text
 from ..module_utils._model import ObservedHost, ObservedSystem, decode
+from ._compat import raw_variables
 from ._desired.errors import fatal
 
 OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
@@ -79,8 +80,7 @@ def known_hosts(
     if unknown:
         raise fatal("etcd_hosts/unknown", hosts=", ".join(unknown))
     variables_of = variables_of or hostvars.__getitem__
-    # Results have no templates, and searching them for some would take most of the time.
-    raw = {host: hostvars.raw_get(host) for host in hosts}
+    raw = {host: raw_variables(hostvars, host) for host in hosts}
     running = set(map(str, variables.get("ansible_play_hosts", ())))
     batch = running.intersection(map(str, variables.get("ansible_play_batch", running)))
     left_out = {host for host in running.intersection(hosts) if _is_left_out(raw[host], in_batch=host in batch)}
@@ -135,7 +135,7 @@ def play_hosts(all_hosts: t.Iterable[KnownHost], variables: t.Mapping[str, t.Any
     acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
 
     def play_host(known: KnownHost) -> PlayHost:
-        observed = variables["hostvars"].raw_get(known.host).get(OBSERVED) or {}
+        observed = raw_variables(variables["hostvars"], known.host).get(OBSERVED) or {}
         # Observations of earlier batches are out of date.
         if known.host in acting and observed.get("spec"):
             return PlayHost(
@@ -168,16 +168,17 @@ def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
 
 
 def unread_variables(
-    hosts: t.Collection[str], variables: t.Mapping[str, t.Any], command_line: t.Mapping[str, t.Any], loader: DataLoader
+    hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
 ) -> t.Iterator[str]:
     """Files in ``group_vars`` and ``host_vars`` that look as if they applied to ``hosts``, but that Ansible does not
     read.
 
     Ansible reads them next to the inventory and next to the playbook with the play, not next to one that imports it.
     Files for groups and hosts that other plays may use only count if they have variables of this collection.
+
+    :param started: the playbooks on the command line.
     """
-    started = command_line.get("args")
-    sources = [source for source in command_line.get("inventory") or () if os.path.exists(source)]
+    sources = [source for source in variables.get("ansible_inventory_sources") or () if os.path.exists(source)]
     read = [variables["playbook_dir"], *(path if os.path.isdir(path) else os.path.dirname(path) for path in sources)]
     playbooks = started if isinstance(started, (list, tuple)) else ()
     # A playbook of a collection has no path, so it counts as one in the working directory.

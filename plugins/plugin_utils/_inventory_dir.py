@@ -20,10 +20,8 @@ import os
 import re
 import typing as t
 
-from ansible import constants, context
-from ansible.inventory.manager import IGNORED
-
 from ..module_utils._files import held
+from ._compat import ansible_setting, is_ignored_in_inventory
 
 HIDDEN = ".etcd"
 
@@ -55,10 +53,9 @@ def shared(paths: t.Sequence[str]) -> str:
     return next((path for path in paths if os.path.exists(existing(path))), paths[0])
 
 
-def inventory_sources() -> tuple[str, ...]:
-    """The inventories of this run, and those that other runs use by default."""
-    configured: t.Sequence[str] = constants.DEFAULT_HOST_LIST  # type: ignore[attr-defined]
-    return (*(context.CLIARGS.get("inventory") or ()), *configured)
+def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    """Return the inventories of this run, and those that other runs use by default."""
+    return (*(variables.get("ansible_inventory_sources") or ()), *ansible_setting("DEFAULT_HOST_LIST"))
 
 
 def keep_out(
@@ -91,7 +88,7 @@ def is_read(path: str, sources: t.Iterable[str]) -> bool:
     """Whether Ansible reads the path as an inventory, since one of the ``sources`` is a directory that has it."""
     for source in map(os.path.abspath, filter(os.path.isdir, sources)):
         below = os.path.relpath(os.path.abspath(path), source).split(os.sep)
-        if below[0] not in (os.pardir, os.curdir) and not any(IGNORED.search(os.fsencode(name)) for name in below):
+        if below[0] not in (os.pardir, os.curdir) and not any(map(is_ignored_in_inventory, below)):
             return True
     return False
 

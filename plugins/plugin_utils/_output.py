@@ -10,17 +10,16 @@ import os
 import shlex
 import typing as t
 
-from ansible import constants, context
-from ansible.plugins.callback.default import CallbackModule
-from ansible.plugins.loader import callback_loader
 from ansible.utils.display import Display
 
 from ..module_utils._table import printable, variable_option
+from ._compat import prints_for_people
 
 
 def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
     """What to type for a playbook with the inventories of this run, for the hosts in ``limit``."""
-    inventories = [os.path.relpath(path) for path in context.CLIARGS.get("inventory") or () if os.path.exists(path)]
+    sources = variables.get("ansible_inventory_sources") or ()
+    inventories = [os.path.relpath(path) for path in sources if os.path.exists(path)]
     group = str(variables.get("etcd_inventory_group") or "etcd")
     return " ".join(
         [
@@ -38,6 +37,5 @@ def show(text: str, *, secret: bool = False) -> None:
 
     Only Ansible's default callback and those that extend it print for people. Others get the result only.
     """
-    callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
-    if callback is None or issubclass(callback, CallbackModule):
+    if prints_for_people():
         Display().display(printable(text), screen_only=secret)

@@ -12,8 +12,6 @@ import os
 import re
 import typing as t
 
-from ansible import constants
-
 from ..module_utils._archive.candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
 from ..module_utils._archive.pieces import restorable_text
 from ..module_utils._archive.stored import Kept, kept_clusters
@@ -23,6 +21,7 @@ from ..module_utils._identity import Identity, known_ids, own_among, peer_addres
 from ..module_utils._instance.datadir import is_prepared
 from ..module_utils._model import ObservedBackup, ObservedData
 from ..module_utils._snapshot.files import Snapshot, snapshots
+from ._compat import ansible_setting
 from ._desired.errors import fatal
 from ._desired.variables import ObservedHosts
 from ._inventory_dir import existing
@@ -80,7 +79,7 @@ def find_source(
     """
     now = max(candidate.clock for candidate in observed.values())
     # A snapshot from a host passes through the temporary directory of this run, the parent of this process.
-    temporary: str = constants.DEFAULT_LOCAL_TMP  # type: ignore[attr-defined]
+    temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
     passing = os.path.join(temporary, f"restore-{cluster.replace(os.sep, '_')}{mark_of(os.getppid())}", "restore.db")
     setting, named = _parted(setting)
     if setting == SURVIVORS:

@@ -11,13 +11,21 @@ import functools
 import re
 import typing as t
 
-from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.template import Templar
-from ansible.utils.unsafe_proxy import wrap_var
 from jinja2 import Environment, meta
 
 from ..module_utils._errors import Refused
+from ._compat import (
+    as_data,
+    copy_templar,
+    enclosing_includes,
+    evaluate_condition,
+    is_vaulted,
+    play_strategy,
+    setting_with_origin,
+    task_variables,
+)
 from ._desired.errors import fatal
 from ._desired.parse import parsed, variables_of_fields
 from ._desired.users import without_secrets
@@ -45,8 +53,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         self._values = dict(values or {})
         # Otherwise Ansible evaluates a variable again for each one that uses it.
         self._known = {**raw, **self._values}
-        self._templar = templar.copy_with_new_env(available_variables=self._known)
-        _read_own_variables(self._templar)
+        self._templar = copy_templar(templar, self._known)
         self._conditions = conditions
 
     def __getitem__(self, name: str) -> t.Any:
@@ -75,22 +82,11 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return any(map(self._is_false, self._conditions))
 
     def _is_false(self, condition: t.Any) -> bool:
-        template = f"{{{{ 1 if {condition} else '' }}}}"
-        needed = _needed_by(template)
+        needed = _needed_by(f"{{{{ 1 if {condition} else '' }}}}")
         if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
             with contextlib.suppress(AnsibleError):
-                if hasattr(self._templar, "evaluate_conditional"):  # since ansible-core 2.19
-                    return not self._templar.evaluate_conditional(condition)
-                return not self._templar.template(template)
+                return not evaluate_condition(self._templar, condition)
         return False
-
-
-def _read_own_variables(copy: t.Any) -> None:
-    """Before ansible-core 2.19, the lookups of a copied templar read the variables of the original."""
-    if hasattr(copy, "_lookup"):
-        lookup, query = copy._lookup, copy._query_lookup  # noqa: SLF001 - no other way
-        environment = vars(copy).get("_environment") or copy.environment  # late patch releases warn of the latter
-        environment.globals = {**environment.globals, "lookup": lookup, "query": query, "q": query}
 
 
 def _reads(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
@@ -166,7 +162,7 @@ def _without(omitted: t.Any, value: t.Any) -> t.Any:
     if isinstance(value, list):
         return [_without(omitted, item) for item in value if item != omitted]
     # Before ansible-core 2.19, values from a vault in dictionaries and lists are no text.
-    return wrap_var(str(value)) if hasattr(value, "__ENCRYPTED__") else value
+    return as_data(str(value)) if is_vaulted(value) else value
 
 
 @functools.lru_cache(maxsize=None)
@@ -175,21 +171,13 @@ def _needed_by(template: str) -> frozenset[str]:
     return frozenset(meta.find_undeclared_variables(Environment(autoescape=True).parse(template)))
 
 
-def includes_of(task: t.Any) -> t.Iterator[t.Any]:
-    """The includes around a task, the closest first. Their conditions and tags are not among its own."""
-    while task is not None:
-        if not getattr(task, "statically_loaded", True):
-            yield task
-        task = getattr(task, "_parent", None)
-
-
 def refuse_free(task: t.Any) -> None:
     """:raises Refused: with the play's strategy, hosts do not wait for each other."""
-    strategy = str(getattr(task.play, "strategy", None) or "linear")
+    strategy = play_strategy(task)
     if strategy.rpartition(".")[2] not in ("linear", "debug", "mitogen_linear"):
-        configured, origin = constants.config.get_config_value_and_origin("DEFAULT_STRATEGY")
+        configured, origin = setting_with_origin("DEFAULT_STRATEGY")
         case = "everywhere" if configured == strategy and origin != "default" else "play"
-        place = str(origin).replace("env: ", "the environment, ")
+        place = origin.replace("env: ", "the environment, ")
         raise fatal(f"strategy/{case}", Refused, strategy=strategy, place=place)
 
 
@@ -198,11 +186,10 @@ def variables_in(task: t.Any, templar: Templar, hostvars: t.Any) -> t.Callable[[
 
     ``hostvars`` lacks those of the play and of the role, which may well set the name of the cluster.
     """
-    play, conditions = task.play, [*task.when, *(one for include in includes_of(task) for one in include.when)]
-    manager, inventory = task.get_variable_manager(), hostvars._inventory  # noqa: SLF001 - no other way
+    conditions = [*task.when, *(condition for include in enclosing_includes(task) for condition in include.when)]
 
     @functools.lru_cache(maxsize=None)
     def variables_of(host: str) -> TaskVariables:
-        return TaskVariables(templar, manager.get_vars(play=play, host=inventory.get_host(host), task=task), conditions)
+        return TaskVariables(templar, task_variables(task, hostvars, host), conditions)
 
     return variables_of

@@ -23,8 +23,6 @@ import time
 import typing as t
 import urllib.parse
 
-from ansible import constants
-
 from ..module_utils._duration import duration_text
 from ..module_utils._files import no_space, read_text, remove_file
 from ..module_utils._install.desired import SUMS
@@ -32,6 +30,7 @@ from ..module_utils._instance.process import below
 from ..module_utils._model import size_text
 from ..module_utils._snapshot.files import space_for
 from ._action import Action, Result
+from ._compat import RemoteFiles, ansible_setting
 from ._desired.parse import TYPES
 from ._leftovers import MARK, abandoned, abandoned_at, mark_of
 from ._output import show
@@ -42,30 +41,26 @@ _REPORT = 30.0  # seconds after which a run shows how far something is
 class _PlacingAction(Action):
     """An action plugin with a directory on the host."""
 
+    @property
+    def _remote(self) -> RemoteFiles:
+        return RemoteFiles(self)
+
     @contextlib.contextmanager
     def _place(self) -> t.Iterator[str]:
-        """A temporary directory for files. Ansible manages the one for modules by itself."""
-        shell = self._connection._shell  # noqa: SLF001 - as Ansible's own actions
-        of_modules = shell.tmpdir
-        directory: str = self._make_tmp_path()
-        shell.tmpdir = of_modules
-        try:
+        """Create a temporary directory for files on the host."""
+        with self._remote.temporary_directory() as directory:
             self._sweep(directory)
             yield directory
-        finally:
-            of_modules = shell.tmpdir
-            self._remove_tmp_path(directory, force=True)
-            shell.tmpdir = of_modules
 
     def _sweep(self, directory: str) -> None:
         """Mark this directory, and remove those of runs that were killed."""
         quote = shlex.quote
         mark = quote(os.path.join(directory, mark_of(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
-        listing = self._low_level_execute_command(f"touch {mark}; ls -d {others}/*/{quote(MARK)}*", sudoable=False)
-        abandoned_directories = [quote(os.path.dirname(path)) for path in abandoned(listing["stdout_lines"])]
+        listing = self._remote.run(f"touch {mark}; ls -d {others}/*/{quote(MARK)}*")
+        abandoned_directories = [quote(os.path.dirname(path)) for path in abandoned(listing.splitlines())]
         if abandoned_directories:
-            self._low_level_execute_command(f"rm -rf {' '.join(abandoned_directories)}", sudoable=False)
+            self._remote.run(f"rm -rf {' '.join(abandoned_directories)}")
 
 
 class TransferringAction(_PlacingAction):
@@ -91,7 +86,7 @@ class TransferringAction(_PlacingAction):
         if self._task.check_mode and not all(map(os.path.exists, (upload or {}).values())):
             return {"changed": True, "msg": "depends on what check mode does not install"}
         join = os.path.join
-        temporary: str = constants.DEFAULT_LOCAL_TMP  # type: ignore[attr-defined]
+        temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
         for path in abandoned_at(join(glob.escape(os.path.dirname(temporary)), "*", "restore-*")):
             shutil.rmtree(path, ignore_errors=True)
         with self._place() as remote_directory:
@@ -103,10 +98,10 @@ class TransferringAction(_PlacingAction):
                 with _telling(
                     functools.partial(_read_until, path), f"{path} is copied, {{}} of {size_text(size)} so far"
                 ):
-                    all_options[option] = self._transfer_file(path, join(remote_directory, os.path.basename(path)))
-            self._fixup_perms2([remote_directory, *(all_options[option] for option in upload or ())], execute=False)
-            if fetch and self._is_become_unprivileged():  # without ACLs, the user now owns the directory
-                self._remote_set_user_facl([remote_directory], self.get_become_option("become_user"), "rwx")
+                    all_options[option] = self._remote.upload(path, remote_directory)
+            self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
+            if fetch:
+                self._remote.let_module_write(remote_directory)
             all_options.update(dict.fromkeys(fetch or (), remote_directory))
             result = self.call(module, all_options, variables)
             for option, path in (upload or {}).items():  # an error names the file that the user knows
@@ -118,8 +113,8 @@ class TransferringAction(_PlacingAction):
 
     def _free(self, directory: str) -> float:
         """How many bytes are free on the disk of a directory on the host."""
-        listing = self._low_level_execute_command(f"df -Pk {shlex.quote(directory)}", sudoable=False)
-        free = re.search(r"(\d+) +\d+% ", listing["stdout"])
+        listing = self._remote.run(f"df -Pk {shlex.quote(directory)}")
+        free = re.search(r"(\d+) +\d+% ", listing)
         return 1024.0 * int(free[1]) if free else math.inf
 
     def _fetch(self, paths: t.Iterable[str], directory: str) -> None:
@@ -131,7 +126,7 @@ class TransferringAction(_PlacingAction):
             for path in paths:
                 target = os.path.join(directory, os.path.basename(path))
                 with _telling(functools.partial(os.path.getsize, partial), f"{target} is copied, {{}} so far"):
-                    self._connection.fetch_file(path, partial)
+                    self._remote.download(path, partial)
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)
         finally:
@@ -184,12 +179,8 @@ class CopyingAction(_PlacingAction):
     def _copy(self, path: str, temporary: str) -> str:
         """Copy a file to the host, with the checksums beside it. Returns its URL there."""
         sums = os.path.join(os.path.dirname(path), SUMS)
-        copied = [
-            self._transfer_file(file, os.path.join(temporary, os.path.basename(file)))
-            for file in ((path, sums) if os.path.exists(sums) else (path,))
-        ]
-        # With pipelining, Ansible does not do this for an unprivileged become_user.
-        self._fixup_perms2([temporary, *copied], execute=False)
+        copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
+        self._remote.let_module_read([temporary, *copied])
         return f"file://{urllib.parse.quote(os.path.join(temporary, os.path.basename(path)))}"
 
 

@@ -51,7 +51,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     eventually,
     release,
 )
-from ansible_collections.quorum.etcd.tests.unit.own_archive import own_archive
+from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 
 VERSIONS = ["3.5.35", "3.6.16", "3.7.3"] if "SOAK" in os.environ else ["3.7.3"]
 SOAK = pytest.mark.skipif("SOAK" not in os.environ, reason="takes a minute")
@@ -99,10 +99,8 @@ class Archiver:
         self.configure()
         (self.config_dir / "etcd.env").write_text(f'ETCD_DATA_DIR="{server.data}"\n')
         (self.config_dir / "etcdctl.env").write_text(render_quoted(connected))
-        answer = t.cast("RunCommand", lambda _args, **_more: (0, "", ""))
-        archive = own_archive(directory / "payload.zip")
-        self._program = Schedule("etcd", str(self.config_dir), answer, root=str(directory), archive=archive).program
-        self._program.write()
+        self._tool = host_tool(directory / "releases")
+        self._tool.install("etcd")
         self.install()
         self._process: subprocess.Popen[bytes] | None = None
         self.start()
@@ -116,7 +114,7 @@ class Archiver:
         link.symlink_to(release(self._server.version))
 
     def start(self) -> None:
-        command = [sys.executable, self._program.path, "log", str(self.config_dir / "backup.json")]
+        command = [sys.executable, "-I", self._tool.path, "log", str(self.config_dir / "backup.json")]
         with (self.config_dir / "log").open("ab") as log:
             self._process = subprocess.Popen(
                 command, env=self._environment, stdout=log, stderr=log, start_new_session=True
@@ -299,7 +297,7 @@ def test_a_server_that_the_role_has_not_set_up(clusters: t.Callable[..., Cluster
     for directory in (config_dir, tmp_path / "etc/systemd/system"):
         directory.mkdir(parents=True)
     answer = t.cast("RunCommand", lambda _args, **_more: (0, "active", ""))
-    schedule = Schedule(**own, run=answer, root=str(tmp_path), archive=own_archive(tmp_path / "payload.zip"))
+    schedule = Schedule(**own, run=answer, root=str(tmp_path), tool=host_tool(tmp_path / "releases"))
     schedule.write(files_of({**schedule_of(options), **own}), check_mode=False)
     archive, take = (
         [str(config_dir / "python"), f"{config_dir}/backup.pyz", task, f"{config_dir}/backup.json"]

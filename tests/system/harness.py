@@ -420,7 +420,8 @@ class Cluster:
     """An inventory with one cluster, and what a user does with it.
 
     ``hosts`` has all hosts of the lab, those of the inventory's group ``etcd`` and spare ones. Playbooks are those of
-    the version in ``collections``, which is this one unless a test sets another.
+    the version in ``collections``, which is this one unless a test sets another. They run with the
+    ansible-core of ``python``, and with the environment variables in ``ansible_settings``.
     """
 
     def __init__(
@@ -429,6 +430,8 @@ class Cluster:
         self.hosts = hosts
         self.directory = directory
         self.collections = ROOT / ".cache"
+        self.python = sys.executable
+        self.ansible_settings: dict[str, str] = {}
         self.is_rolled_out = False
         self._runs = 0
         mirror = next(iter(hosts.values())).address.rpartition(".")[0] + ".2"
@@ -476,7 +479,7 @@ class Cluster:
             plays = json.dumps(playbook, indent=1)
             playbook = f"{directory}/playbook.yml"
             Path(playbook).write_text(plays)
-        command = [sys.executable, str(LAB / "bin" / "ansible-playbook"), f"--inventory={inventory}", *options]
+        command = [self.python, str(LAB / "bin" / "ansible-playbook"), f"--inventory={inventory}", *options]
         command += [f"--extra-vars={json.dumps(variables)}"] if variables else []
         return Playbook([*command, playbook], self._environment, directory)
 
@@ -519,6 +522,7 @@ class Cluster:
             "ANSIBLE_TIMEOUT": "60",  # to connect; busy machines take more than the default of 10 s
             "COLUMNS": "10000",  # messages are not broken into lines
             "PYTHONUNBUFFERED": "1",  # the output is followed
+            **self.ansible_settings,
         }
 
     # etcd
@@ -672,7 +676,7 @@ def kill_at(cluster: Cluster, point: Point, playbook: str = SITE, **variables: t
             watcher.wait()
     if point.modules:
         for host in cluster.hosts.values():
-            host.run("pkill -KILL python3; pkill -KILL -f '[a]way --module' || true")  # sent, or kept there
+            host.run("pkill -KILL python3 || true")
 
 
 def _ended(watchers: t.Iterable[t.Any]) -> int:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import copy
+import functools
 import time
 import typing as t
 
@@ -15,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, role_play, soak
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
-FIRST, WITH_TLS = RELEASES[:2]
+FIRST, WITH_TLS, WITH_FENCING = RELEASES[0], RELEASES[1], RELEASES[4]
 DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
@@ -57,6 +58,13 @@ def hand_over(cluster: Cluster) -> None:
     cluster.site()
     assert processes(cluster) == before
     assert not cluster.site().changes
+
+
+def archived_spans(cluster: Cluster) -> list[dict[str, t.Any]]:
+    """Return the periods that can be restored from the WAL archive of the first member."""
+    info = {"quorum.etcd.snapshot_info": {"cluster": "etcd"}}
+    run = cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [info]}])
+    return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
 
 
 def processes(cluster: Cluster) -> dict[str, str]:
@@ -115,12 +123,7 @@ def test_tls_users_and_backups(cluster: Cluster) -> None:
 @pytest.mark.parametrize("release", RELEASES[2:])
 def test_the_archive_of_the_log_goes_on_without_a_gap(cluster: Cluster, release: str) -> None:
     """The former service writes what it has read when it ends. The new one has another program, and begins there."""
-    info = {"quorum.etcd.snapshot_info": {"cluster": "etcd"}}
-
-    def spans() -> list[dict[str, t.Any]]:
-        run = cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [info]}])
-        return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
-
+    spans = functools.partial(archived_spans, cluster)
     create(cluster, release, etcd_backup_every="1h")
     (before,) = eventually(spans, "the first snapshot of this member")
     hand_over(cluster)
@@ -128,6 +131,34 @@ def test_the_archive_of_the_log_goes_on_without_a_gap(cluster: Cluster, release:
     (after,) = eventually(lambda: [span for span in spans() if span["until"] > moment], "the next piece of the log")
     assert after["since"] == before["since"]
     assert not cluster.hosts["etcd1"].run("ls /etc/etcd | grep [.]py$ || true")
+
+
+def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> None:
+    """Release 3b8250f9 has its own programs for fencing, reboots and backups, at paths that its units use."""
+    del cluster.members["etcd3"]
+    cluster.members["etcd1"]["etcd_datacenter"], cluster.members["etcd2"]["etcd_datacenter"] = "fra", "ams"
+    hosts = [cluster.hosts[name] for name in cluster.members]
+    create(cluster, WITH_FENCING, etcd_tls=True, etcd_backup_every="1h", etcd_shutdown_wait=1)
+    (before,) = eventually(lambda: archived_spans(cluster), "the first snapshot of this member")
+    fences = [host.run("systemctl show etcd-fence --property=MainPID,ActiveState") for host in hosts]
+    assert all("ActiveState=active" in fence for fence in fences)
+    # What the unit would run if etcd started at this moment.
+    checks = "until [ -e /run/done ]; do /etc/etcd/away --fence || exit 1; sleep 0.5; done; rm /run/done"
+    with hosts[1].start(checks) as checking:
+        try:
+            hand_over(cluster)
+        finally:
+            hosts[1].run("touch /run/done")
+    assert checking.returncode == 0
+    assert [host.run("systemctl show etcd-fence --property=MainPID,ActiveState") for host in hosts] == fences
+    for host in hosts:
+        assert "/opt/etcd/quorum-etcd.pyz" in host.run("cat /etc/etcd/away")
+    hosts[0].run("systemctl start etcd-backup")
+    moment = time.time()
+    hosts[0].run("systemctl restart etcd-backup-log")  # writes the next piece now, and not in a minute
+    later = eventually(lambda: [span for span in archived_spans(cluster) if span["until"] > moment], "the next piece")
+    assert [span["since"] for span in later] == [before["since"]]
+    assert hosts[1].run("etcd-away && etcd-away --back").split("\n") == ["stop etcd", "start etcd", ""]
 
 
 @soak

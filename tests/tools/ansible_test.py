@@ -24,7 +24,15 @@ from .environment import CACHE, COLLECTION, CORES, OLDEST, ROOT
 
 # The pip that each core bootstraps its own virtual environments with. Left to itself it would fetch a script from a
 # site that offline machines do not reach; the same pip comes from the package index.
-BOOTSTRAP_PIP = {"2.16": "23.1.2", "2.17": "23.1.2", "2.18": "24.2", "2.19": "24.2", "2.20": "25.2", "2.21": "25.2"}
+BOOTSTRAP_PIP = {
+    "2.16": "23.1.2",
+    "2.17": "23.1.2",
+    "2.18": "24.2",
+    "2.19": "24.2",
+    "2.20": "25.2",
+    "2.21": "25.2",
+    "2.22": "25.2",
+}
 ALL_PYTHONS = "--python=all"
 TARGETS = tuple(f"3.{minor}" for minor in range(8, 15))
 

@@ -44,6 +44,8 @@ class Environment:
     requirements: str
     pythons: tuple[str, ...]
     optional: bool = False
+    upgrades: bool = False
+    """Whether the newest versions are installed each time, because the requirements name none."""
 
     def program(self, name: str) -> str:
         return str(self.path / "bin" / name)
@@ -67,7 +69,11 @@ CORES = {
     "2.19": MAIN,
     "2.20": _core("2.20", "3.12", "3.13", "3.14"),
     "2.21": _core("2.21", "3.13", "3.14", "3.12"),
+    "2.22": _core("2.22", "3.13", "3.14"),
 }
+# Too old for the collection, with the Python of AWX's default execution environment.
+TOO_OLD = _core("2.15", "3.9")
+NEWEST = dataclasses.replace(_core("newest", "3.15", "3.14", "3.13"), upgrades=True)
 
 
 def version_of(python: str | Path) -> str:
@@ -155,11 +161,15 @@ def ensure(environment: Environment) -> None:
         python = environment.program("python")
         if version_of(python) not in environment.pythons:
             create(environment)
-        elif _read(_stamp(environment, environment.requirements)) == wanted[environment.requirements]:
+        elif (
+            not environment.upgrades
+            and _read(_stamp(environment, environment.requirements)) == wanted[environment.requirements]
+        ):
             return
         print(f"setup: {environment.requirements} -> {environment.path.relative_to(ROOT)}", flush=True)
         # Python compiles what it imports, which is a small part of the packages.
         options = ["-q", "--no-compile", "--disable-pip-version-check"]
+        options += ["--upgrade"] if environment.upgrades else []
         subprocess.run([python, "-m", "pip", "install", *options, "-r", environment.requirements], cwd=ROOT, check=True)
         for name, digest in wanted.items():
             _stamp(environment, name).write_text(digest)

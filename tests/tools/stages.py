@@ -25,7 +25,7 @@ import typing as t
 from pathlib import Path
 
 from . import ansible_test, environment
-from .environment import CACHE, COLLECTION, CORES, MAIN, OLDEST, PUBLISH, ROOT, RULEBOOK, Environment
+from .environment import CACHE, COLLECTION, CORES, MAIN, NEWEST, OLDEST, PUBLISH, ROOT, RULEBOOK, Environment
 
 RELEASES = ("3.6.16", "3.5.35", "3.7.3", "3.4.23")
 PATCH = "3.6.14=3.6.16"  # tests that change the patch release need another number only
@@ -108,7 +108,7 @@ def _sanity(core: str, *choice: str, all_pythons: bool = False) -> Stage:
 
 
 def _unit(core: str) -> Stage:
-    environment = CORES[core]
+    environment = NEWEST if core == "newest" else CORES[core]
     command = (*_QUICKLY, environment.program("python"), "-m", "pytest", "-q", "tests/unit", *_WITHOUT_ANSIBLE)
     return Stage(f"unit-{core}", (command,), environment=environment)
 
@@ -125,7 +125,7 @@ def _quick_unit(name: str, *choice: str) -> Stage:
 _SHOWN_ELSEWHERE = tuple(f"--skip-test={test}" for test in ("changelog", "pep8", "pylint", "yamllint"))
 
 # ansible-core between the oldest and the newest: for soak
-_BETWEEN = ("2.17", "2.18", "2.19", "2.20")
+_BETWEEN = ("2.17", "2.18", "2.19", "2.20", "2.21")
 
 # The only test with ansible-rulebook.
 _ALERTS = "tests/system/test_alerts.py"
@@ -155,8 +155,8 @@ STAGES = (
     Stage("unit", ((*_PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),
     _quick_unit("hosts", *_OF_HOSTS),
     _quick_unit("controller", "tests/unit", *(f"--ignore={place}" for place in _OF_HOSTS)),
-    _sanity("2.21", *_SHOWN_ELSEWHERE),
-    _unit("2.21"),
+    _sanity("2.22", *_SHOWN_ELSEWHERE),
+    _unit("2.22"),
     _unit("2.16"),
     Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python", "3.8"),), environment=OLDEST),
     _publish(
@@ -176,7 +176,7 @@ STAGES = (
     # a static cluster as in most system tests, and a registry as in integration tests
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=("releases", "lab")),
     *(_sanity(core, all_pythons=True) for core in ("2.16", *_BETWEEN)),
-    *(_unit(core) for core in _BETWEEN if core != "2.19"),
+    *(_unit(core) for core in (*_BETWEEN, "newest") if core != "2.19"),
     Stage(
         "long",
         (
@@ -198,7 +198,7 @@ STAGES = (
 )
 
 _SOAK = (
-    *("long", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16"),
+    *("long", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
     *(stage.name for stage in STAGES if stage.name.endswith(_BETWEEN)),
 )
 
@@ -207,9 +207,9 @@ _ONLY_QUICK = ("unit-hosts", "unit-controller")
 GROUPS = {
     "lint": ("ruff", "mypy", "yamllint", "ansible-lint", "licences", "changelog", "galaxy", "docsite"),
     "quick": ("ruff", *_ONLY_QUICK, "mypy", "yamllint"),
-    "sanity": ("sanity-2.16", "sanity-2.21"),
+    "sanity": ("sanity-2.16", "sanity-2.22"),
     "molecule": ("scenarios", "more-scenarios"),
-    "units": ("unit", "unit-2.16", "unit-2.21", "unit-3.8"),
+    "units": ("unit", "unit-2.16", "unit-2.22", "unit-3.8"),
     "test": tuple(stage.name for stage in STAGES if stage.name not in (*_ONLY_QUICK, "bench", *_SOAK)),
     "soak": _SOAK,
 }

@@ -69,13 +69,3 @@ def pytest_configure(config: pytest.Config) -> None:
     """
     config.pluginmanager.unregister(name="ansible_forked")
     config.addinivalue_line("markers", "long: takes seconds, so that make quick leaves it out")
-
-
-@pytest.fixture(autouse=True)
-def hosts_without_program() -> t.Iterator[None]:
-    """Tests of actions replace how Ansible runs modules, and have no host with the collection's program."""
-    loaded = sys.modules.get("ansible_collections.quorum.etcd.plugins.plugin_utils._program")
-    with pytest.MonkeyPatch.context() as patch:  # the one of a test is undone before its directories go
-        if loaded is not None:
-            patch.setattr(loaded.ProgramAction, "run_program", lambda *_arguments: None)
-        yield

@@ -30,6 +30,7 @@ LAYERS = (
     "module_utils/_envfile",
     "module_utils/_table",
     "module_utils/_files",
+    "module_utils/_trust",
     "module_utils/_waiting",
     "module_utils/_background",
     "module_utils/_log_record",
@@ -38,6 +39,8 @@ LAYERS = (
     "module_utils/_database",
     "module_utils/_archive",
     "module_utils/_keys",
+    "module_utils/_compat",
+    "module_utils/_secret_options",
     "module_utils/_argspec",
     "module_utils/_programs",
     "module_utils/_users",
@@ -48,9 +51,11 @@ LAYERS = (
     "module_utils/_discovery",
     "module_utils/_proxy",
     "module_utils/_rollout",
+    "module_utils/_host_tool",
     "module_utils/_restore",
     "module_utils/_moment",
     "module_utils/_history",
+    "plugin_utils/_compat",
     "plugin_utils/_desired",
     "plugin_utils/_dns_records",
     "plugin_utils/_targets",
@@ -62,7 +67,7 @@ LAYERS = (
     "plugin_utils/_host_plan",
     "plugin_utils/_turn",
     "plugin_utils/_output",
-    "plugin_utils/_program",
+    "plugin_utils/_host_tool",
     "plugin_utils/_action",
     "plugin_utils/_task_variables",
     "plugin_utils/_arguments",
@@ -132,7 +137,32 @@ PURE = {
     "yaml",
 }
 # A filter fails with Ansible's own error, and its results are no templates.
-FILTER_IMPORTS = {"ansible.errors", "ansible.utils.unsafe_proxy"}
+FILTER_IMPORTS = {"ansible.errors", f"{PREFIX}plugin_utils._compat"}
+
+# The only files that may use undocumented parts of ansible-core.
+COMPATIBILITY_LAYERS = ("module_utils/_compat", "plugin_utils/_compat")
+# What Ansible's developer guide has plugins import, by module. All of ansible.module_utils is public, too.
+DOCUMENTED_IMPORTS = {
+    "ansible.errors": {"AnsibleError", "AnsibleActionFail", "AnsibleParserError", "AnsibleUndefinedVariable"},
+    "ansible.parsing.dataloader": {"DataLoader"},
+    "ansible.plugins.action": {"ActionBase"},
+    "ansible.plugins.callback": {"CallbackBase"},
+    "ansible.plugins.inventory": {"BaseInventoryPlugin", "Cacheable"},
+    "ansible.plugins.lookup": {"LookupBase"},
+    "ansible.template": {"Templar"},
+    "ansible.utils.display": {"Display"},
+}
+# The private names that the guide has plugins and modules use.
+DOCUMENTED_PRIVATE_NAMES = {
+    *("_cache", "_connection", "_diff", "_execute_module", "_loader", "_read_config_data", "_task", "_templar"),
+}
+# Public names of Python's standard library that begin with an underscore.
+PYTHON_NAMES = {"_asdict", "_exit", "_fields", "_make", "_replace"}
+# Attributes of Ansible's objects that look public, but are not documented.
+UNDOCUMENTED_NAMES = {
+    *("CLIARGS", "evaluate_tags", "fetch_file", "get_variable_manager", "no_log_values", "raw_get"),
+    *("statically_loaded", "__ENCRYPTED__"),
+}
 
 
 class Import(t.NamedTuple):
@@ -207,6 +237,8 @@ def problems(path: Path, source: str) -> list[str]:
             problem = "imports of the collection are relative"
         elif name.startswith(PREFIX):
             other = layer_of(file_of(name))
+            if layer == "filter" and name in FILTER_IMPORTS:
+                continue
             if other not in allowed:
                 problem = f"{layer} may not import {other}"
             elif layer.startswith(ON_HOSTS) and not other.startswith(ON_HOSTS):
@@ -227,6 +259,64 @@ SOURCES = sorted(PLUGINS.rglob("*.py"))
 
 def test_files_import_only_what_is_above_them() -> None:
     assert [problem for path in SOURCES for problem in problems(path, path.read_text())] == []
+
+
+def find_undocumented_uses(source: str) -> list[str]:
+    """Return the imports and attributes in a file that are undocumented parts of ansible-core."""
+    nodes = list(ast.walk(ast.parse(source)))
+    found = []
+    for node in nodes:
+        if isinstance(node, ast.Import):
+            found += [alias.name for alias in node.names if alias.name.split(".")[0] == "ansible"]
+        elif isinstance(node, ast.ImportFrom) and not node.level and (node.module or "").split(".")[0] == "ansible":
+            names = [f"{node.module}.{alias.name}" for alias in node.names]
+            documented = {f"{node.module}.{name}" for name in DOCUMENTED_IMPORTS.get(node.module or "", ())}
+            public = {name for name in names if name.startswith("ansible.module_utils.") and "._" not in name}
+            found += [name for name in names if name not in documented | public]
+        elif isinstance(node, ast.Attribute) and node.attr in UNDOCUMENTED_NAMES:
+            found.append(node.attr)
+        elif isinstance(node, ast.Attribute) and re.match("_[^_]", node.attr):
+            is_own = ast.unparse(node.value) in ("self", "cls") and node.attr in own_private_names()
+            if not is_own and node.attr not in DOCUMENTED_PRIVATE_NAMES | PYTHON_NAMES:
+                found.append(node.attr)
+    return found
+
+
+@functools.lru_cache(maxsize=None)
+def own_private_names() -> frozenset[str]:
+    """Return the private methods and attributes that the classes of the collection define."""
+    definition = re.compile(r"(?m)def (_\w+)|(?:^    |, )(_\w+)(?=[\w, ]*(?::| = ))|self\.(_\w+)(?=[\w., ]*(?::| = ))")
+    return frozenset(name for path in SOURCES for names in definition.findall(path.read_text()) for name in names)
+
+
+def test_only_the_compatibility_modules_use_undocumented_parts_of_ansible() -> None:
+    others = [path for path in SOURCES if layer_of(path) not in COMPATIBILITY_LAYERS]
+    assert [f"{path.name}: {use}" for path in others for use in find_undocumented_uses(path.read_text())] == []
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "from ansible import context",
+        "import ansible.constants",
+        "from ansible.errors import AnsibleFilterError",
+        "from ansible.utils.unsafe_proxy import wrap_var",
+        "from ansible.module_utils._internal import x",
+        "hostvars.raw_get(host)",
+        "module.no_log_values.clear()",
+        "basic._load_params()",
+        "self._connection._shell",
+        "self._low_level_execute_command('id')",
+    ],
+)
+def test_undocumented_uses_are_found(source: str) -> None:
+    assert len(find_undocumented_uses(source)) == 1
+
+
+def test_mitogen_recognizes_each_module() -> None:
+    """Mitogen runs a module without this import as a plain script."""
+    modules = [path for path in (PLUGINS / "modules").glob("*.py") if "def main(" in path.read_text()]
+    assert [path.name for path in modules if "\nfrom ansible.module_utils." not in path.read_text()] == []
 
 
 def test_no_circular_imports() -> None:

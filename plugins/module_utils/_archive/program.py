@@ -4,8 +4,8 @@
 
 """Archive the log of a member while it grows.
 
-This is a program that stays on the hosts, see ``_instance.schedule``. There it runs all the time, as the log has no
-times: what it had at which moment is only known to a process that looks at it often.
+This is the subcommand ``log`` of the host tool, see ``_instance.schedule``. It runs all the time, because WAL entries
+have no timestamps: only a process that reads the WAL often knows when each entry was written.
 
 Every member archives its own log beside its own snapshots, so each disk is enough to restore any moment.
 """

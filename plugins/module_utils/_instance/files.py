@@ -71,7 +71,7 @@ def _parsed(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
 #     CONFIG/etcdctl.env      for shells that run etcdctl, 0644
 #     CONFIG/etcdctl          the command for this instance, 0755; linked from a directory on the PATH
 #     CONFIG/package-scripts/ what the scripts of rpm's packages run instead of systemctl, with a file of rpm's
-#     CONFIG/away             the command that stops the member before its machine reboots, with away.json, see there
+#     CONFIG/away             starts the host tool to drain or fence the member, with away.json; see ``away``
 #     CONFIG/package-guard    keeps the scripts of a distribution's package from the server, with a file of dpkg's, 0755
 #     CONFIG/release          link to the release directory
 #     CONFIG/changes.log      the last changes, 0644

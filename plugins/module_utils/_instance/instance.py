@@ -21,6 +21,7 @@ from .away import AwayCommand
 from .environment import Command
 from .files import ENVIRONMENT, RELEASE, Files
 from .foreign import embedding, foreign_keeper
+from .host_tool import HostTool
 from .keepers import AdoptableService, data_in_containers, keeper_of
 from .owner import Owner
 from .package_guard import PackageGuard
@@ -52,6 +53,7 @@ class Instance:
     runner: str = "honcho"
     owner: str = "etcd"
     options: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
+    tool: HostTool = dataclasses.field(default_factory=HostTool, repr=False, compare=False)
 
     @property
     def working_dir(self) -> str:
@@ -73,6 +75,11 @@ def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
         params,
         runner=params["procfile_runner"],
         options={name: params[name] for name in _OPTIONS if params.get(name)},
+        tool=HostTool(
+            params["release_dir"],
+            archive=params.get("host_tool") or "",
+            checksum=params.get("host_tool_checksum") or "",
+        ),
     )
 
 
@@ -109,7 +116,7 @@ def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None,
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
         commands = {"command": _etcdctl_of(instance), "guard": _guard_of(instance)}
-        commands["away"] = AwayCommand(instance.service, instance.config_dir, instance.options)
+        commands["away"] = AwayCommand(instance.service, instance.config_dir, instance.options, instance.tool)
     if engine is None:
         return Files(instance.config_dir, dry=dry, **commands)
 

@@ -9,9 +9,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import functools
-import hashlib
 import os
-import re
 import secrets
 import shutil
 import stat
@@ -24,7 +22,7 @@ from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
 from .._errors import DataError, QuorumError
-from .._files import changed_at, list_directory, read_bytes
+from .._files import changed_at, list_directory
 from .._image_name import ImageName
 from .._model import (
     DataMove,
@@ -52,7 +50,7 @@ from . import process as _process
 from . import system as _system
 from .certificates import Reader, observed_certificates
 from .datadir import damage
-from .environment import FILE_DIGEST, variable_of
+from .environment import variable_of
 from .files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
 from .mounts import missing_mounts
@@ -60,58 +58,9 @@ from .owner import Owner
 from .relocation import Places, interrupted_origin, moved_by_hand, planned
 from .schedule import Schedule
 from .service import Service
+from .startup_files import outdated
 from .stateless import is_own
 from .systemd import SystemdService
-
-# --- Files that etcd reads only when it starts: CA certificates and the keys of its JWT tokens ---
-#
-# To detect that a running server needs a restart, it is started with digests of these files in its environment.
-# Certificates and their keys are not included: etcd reads them again for each connection.
-
-OnHost = t.Callable[[str], str]
-
-_AUTHORITIES = ("PEER_TRUSTED_CA_FILE", "TRUSTED_CA_FILE")
-_TOKEN_KEY = re.compile(r",(pub|priv)-key=([^,]+)")
-_SECRET = "TOKEN_PRIV_KEY"
-
-
-def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
-    """The digests, as environment variables. Unreadable files are left out.
-
-    :param on_host: maps a path of the server to one on this host.
-    """
-    variables = {}
-    for name, path in _files(environment).items():
-        with contextlib.suppress(OSError):
-            variables[FILE_DIGEST + name] = _digest(on_host(path), secret=name == _SECRET)
-    return variables
-
-
-def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
-    """The files that have changed since a process with this environment was started."""
-    now = digests(environment, on_host)
-    changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
-    return tuple(dict.fromkeys(path for name, path in _files(environment).items() if FILE_DIGEST + name in changed))
-
-
-def _files(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Paths from the server's settings, by the name of the digest."""
-    paths = {name: environment[f"ETCD_{name}"] for name in _AUTHORITIES if environment.get(f"ETCD_{name}")}
-    keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
-    return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
-
-
-def _digest(path: str, *, secret: bool) -> str:
-    """A digest of the content; of a secret only of time and size, as a short secret could be guessed from it."""
-    if secret:
-        kept = os.stat(path)
-        content = f"{kept.st_mtime_ns} {kept.st_size}".encode()
-    else:
-        content = read_bytes(path)
-    return hashlib.sha256(content).hexdigest()[:16]
-
-
-# --- Observe one instance on one host ---
 
 _LOG_LINES = 200
 _LOG_MARGIN = 2.0  # seconds
@@ -241,7 +190,7 @@ def _observe_backup(
     instance: Instance, run: RunCommand, wanted: BackupPlace, kept: t.Sequence[ObservedBackup]
 ) -> ObservedBackup | None:
     """The first of these backups, and the timer; ``None`` if there is neither."""
-    schedule = Schedule(instance.service, instance.config_dir, run)
+    schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
     if not kept and not schedule.exists and not foreign_units:
         return None

@@ -4,7 +4,8 @@
 
 """The timer that takes snapshots of an instance's cluster, and the service that archives its log.
 
-CONFIG/backup.pyz   the program for both: an archive that Python runs, with parts of this collection
+CONFIG/backup.pyz   a link to the host tool, which both units run
+CONFIG/backup.sum   the checksum of the host tool with which the units were last started
 CONFIG/backup.json  its configuration
 CONFIG/backup.env   secrets for etcdctl and restic, 0600
 CONFIG/python       a link to the interpreter that ran the module, by a name that lasts
@@ -20,7 +21,6 @@ import os
 import sys
 import typing as t
 
-from .._archive import program
 from .._envfile import parse
 from .._errors import Refused, ServiceError
 from .._files import read_text, remove_file, write_whole
@@ -29,21 +29,10 @@ from .._snapshot.files import Snapshot, SnapshotError
 from .._snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 from .._snapshot.programs import Programs, scheduled_programs
 from .._snapshot.repository import foresee
-from .packed import Packed, lasting
+from .._trust import find_untrusted, reclaim_directory
+from .host_tool import HostTool, is_stable_interpreter, stable_interpreter_path
 
 CONFIG = "backup.json"
-# What the program imports, of module_utils.
-_PARTS = (
-    "_archive/",
-    "_database/",
-    "_snapshot/",
-    "_duration.",
-    "_envfile.",
-    "_errors.",
-    "_files.",
-    "_log_record.",
-)
-_MAIN = f"import sys\nfrom {program.__name__} import main\nmain(sys.argv[1:])\n"
 # The files that the program had in released versions.
 _FORMER = (
     *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
@@ -100,9 +89,11 @@ def config_in(config_dir: str) -> dict[str, t.Any]:
 
 
 class Schedule:
-    """The timer of one instance, and the ``program`` for it. ``root`` and ``archive`` are for tests, see ``Packed``."""
+    """The timer of one instance. ``tool`` is needed to compare or write it, and ``root`` is for tests."""
 
-    def __init__(self, service: str, config_dir: str, run: RunCommand, *, root: str = "/", archive: str = "") -> None:
+    def __init__(
+        self, service: str, config_dir: str, run: RunCommand, *, tool: HostTool | None = None, root: str = "/"
+    ) -> None:
         units = os.path.join(root, "etc/systemd/system")
         self._unit = f"{service}-backup"
         self._log_unit = f"{service}-backup-log.service"
@@ -110,7 +101,10 @@ class Schedule:
         self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
         self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
         self._python = os.path.join(config_dir, "python")
-        self.program = Packed(os.path.join(config_dir, "backup.pyz"), _MAIN, _PARTS, archive)
+        self._config_dir = config_dir
+        self._tool = tool or HostTool()
+        self._tool_link = os.path.join(config_dir, "backup.pyz")
+        self._started_checksum = os.path.join(config_dir, "backup.sum")
         self._former = [os.path.join(config_dir, f"{name}.py") for name in _FORMER]
         self._paths = {
             "config": os.path.join(config_dir, CONFIG),
@@ -145,8 +139,30 @@ class Schedule:
 
     def _is_outdated(self) -> bool:
         with contextlib.suppress(PermissionError):
-            return any(map(os.path.exists, self._former)) or (bool(self.program) and self.program.differs())
+            return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
         return False
+
+    def _runs_current_tool(self) -> bool:
+        """Return whether the units were started with the desired tool. Another module may have replaced the tool."""
+        is_linked = os.path.islink(self._tool_link) and os.readlink(self._tool_link) == self._tool.path
+        if not is_linked or find_untrusted(self._tool_link) or not self._tool.is_current():
+            return False
+        return read_text(self._started_checksum) == self._installed_checksum()
+
+    def _installed_checksum(self) -> str:
+        installed = self._tool.read_installed()
+        return f"{installed.checksum}\n" if installed is not None else ""
+
+    def _install_tool(self, service_user: str) -> None:
+        """Install the tool, and point the link to it atomically: running units start the tool again at any time."""
+        if not self._tool.is_requested:
+            return
+        reclaim_directory(self._config_dir, service_user)
+        self._tool.install(service_user)
+        temporary = os.path.join(self._config_dir, ".backup.pyz.new")
+        remove_file(temporary)
+        os.symlink(self._tool.path, temporary)
+        os.replace(temporary, self._tool_link)
 
     @property
     def _runs(self) -> bool:
@@ -162,7 +178,7 @@ class Schedule:
     @property
     def _has_python(self) -> bool:
         python = os.readlink(self._python) if os.path.islink(self._python) else ""
-        return os.path.exists(python) and lasting(python) == python
+        return is_stable_interpreter(python)
 
     def repository_problem(self, files: t.Mapping[str, str], *, check_mode: bool) -> str:
         """Why backups cannot be stored with the variables in new ``files``, before ``write``; empty if these are not
@@ -182,10 +198,11 @@ class Schedule:
         """Whether its last run has failed."""
         return self._run(["systemctl", "is-failed", f"{self._unit}.service"])[0] == 0
 
-    def write(self, files: t.Mapping[str, str], *, check_mode: bool) -> list[str]:
+    def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Write what differs, and start the timer. Returns the actions.
 
-        :raises Refused: another tool has units of the same names.
+        :raises Refused: another tool has units of the same names, or a directory belongs to a user other than root and
+            ``service_user``.
         :raises ServiceError: systemd refused.
         """
         foreign = self.foreign_units()
@@ -199,19 +216,18 @@ class Schedule:
         if not changed and not unused and self._runs and not self._is_outdated():
             return []
         if not check_mode:
+            self._install_tool(service_user)
             # The timer is enabled last, so that the next run completes an interrupted one.
             remove_file(self._enabled)
             if not self._has_python:
                 remove_file(self._python)
-                os.symlink(lasting(sys.executable), self._python)
+                os.symlink(stable_interpreter_path(sys.executable), self._python)
             if self._paths["log_service"] in unused:
                 self._stop_log()
             for path in unused:
                 os.unlink(path)
             if _noted_in(files.get("config", "")) != _noted_in(read_text(self._paths["config"])):
                 self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
-            if self.program:
-                self.program.write()
             for name in changed:
                 write_whole(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
             self._systemctl("daemon-reload")
@@ -220,6 +236,8 @@ class Schedule:
                 self._systemctl("enable", self._log_unit)
             for path in self._former:  # until then, the former units run them
                 remove_file(path)
+            if self._tool.is_requested:
+                write_whole(self._started_checksum, self._installed_checksum(), 0o644)
             self._systemctl("restart", f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [f"schedule {self._unit}"]
@@ -227,7 +245,7 @@ class Schedule:
     def remove(self, *, check_mode: bool = False) -> list[str]:
         """Stop the timer and remove its files and metrics. Snapshots are kept. Returns the actions."""
         units = [path for path in self._unit_paths if _is_own(path)]
-        own = [self._python, self.program.path, *self._former]
+        own = [self._python, self._tool_link, self._started_checksum, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
         if not any(map(os.path.lexists, files)):
             return []

@@ -10,16 +10,27 @@ machine waiting is that this member is down, however long that takes.
 
 from __future__ import annotations
 
+import typing as t
+
 from .._errors import Refused, ServerFailed
 from .._instance.files import BOOTSTRAP
 from .._instance.reboot import boot_id, set_away
-from .._model import ObservedData
+from .._model import ObservedData, fill
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
 
 _BOOTS = ("initializing", "starting")  # of systemd: more may be mounted
 _PAUSE = 0.5
+
+
+def change_absence(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
+    """Bring the server into the state ``away`` or ``back``, according to the options of the module ``server``."""
+    written = context.files.observed().environment or {}
+    data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
+    request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
+    absence = Absence(context, request, check_mode=check_mode)
+    return absence.begin() if options["state"] == "away" else absence.end(options.get("former_boot") or "")
 
 
 class Absence:

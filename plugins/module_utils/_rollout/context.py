@@ -14,10 +14,10 @@ from .._client.client import Client
 from .._client.transport import local_url
 from .._errors import ClientError, InvalidInput, Rejected
 from .._instance.files import Files
-from .._instance.observe import OnHost
 from .._instance.owner import Owner
 from .._instance.performance import untrusted
 from .._instance.service import Service
+from .._instance.startup_files import OnHost
 from .._model import Change, Clock, Listener, Member, ObservedData, ObservedEndpoint, ObservedProcess, RunCommand, fill
 from .._snapshot.progress import work_of_server
 

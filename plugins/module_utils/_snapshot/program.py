@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The program that a timer runs on the hosts: it takes the snapshot of the present period."""
+"""The subcommand ``snapshot`` of the host tool, which a timer runs: it takes the snapshot of the present period."""
 
 # As a program, it has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
@@ -62,7 +62,7 @@ def main(path: str, taken: str = "") -> str:
 
 def again(*words: str) -> list[str]:
     """The command that runs this program with other arguments."""
-    return [sys.executable, "-B", "-X", "utf8", sys.argv[0], *words]
+    return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 
 def take_turn(config: t.Mapping[str, t.Any], programs: Programs) -> Snapshot | None:

@@ -16,12 +16,10 @@ import subprocess
 import tempfile
 import typing as t
 
-from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible.vars.hostvars import HostVars
-from ansible.vars.manager import VariableManager
 
 from ...module_utils._files import held, read_text, write_whole
+from .._compat import load_inventory
 from .._hosts import known_hosts
 from .._inventory_dir import HIDDEN
 from .._output import show
@@ -108,10 +106,8 @@ class Inventory:
 
 
 def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
-    manager = InventoryManager(loader=loader, sources=[path])
-    hostvars = HostVars(manager, VariableManager(loader=loader, inventory=manager), loader)
+    members, hostvars = load_inventory(path, loader, "etcd")
     clusters: dict[str, list[str]] = {}
-    members = [host.name for host in manager.get_hosts("etcd")] if "etcd" in manager.groups else []
     for host in known_hosts(members, {"hostvars": hostvars}):
         clusters.setdefault(host.cluster, []).append(host.host)
     return clusters

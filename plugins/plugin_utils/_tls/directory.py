@@ -26,12 +26,11 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultLib, is_encrypted
-from ansible.utils.vars import load_extra_vars
 
 from ...module_utils._errors import InvalidInput, Refused
 from ...module_utils._files import held, names_in, sync, write_whole
 from ...module_utils._instance.certificates import is_plain
+from .._compat import Vault, is_extra_variable, is_vault_data, run_vault
 from .._desired.errors import fatal
 from .._desired.parse import to_dict
 from .._inventory_dir import existing, unmoved
@@ -110,14 +109,14 @@ class Directory:
     def __init__(
         self,
         path: str,
-        vault: VaultLib | None = None,
+        vault: Vault | None = None,
         texts: t.Mapping[str, t.Any] | None = None,
         *,
         is_chosen: bool = False,
     ) -> None:
         self._path = path
         self.is_chosen = is_chosen
-        self._vault = vault or VaultLib()
+        self._vault = vault or Vault()
         self._given = dict(texts or {})
 
     @property
@@ -233,7 +232,7 @@ class Directory:
         """Encrypt the keys that earlier runs have written without a vault password; whether there were any."""
         if not self.encrypts or self._given:
             return False
-        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_encrypted(self._data(name) or b"")]
+        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
         plain = {name: text for name in names for text in [self.read(name)] if text}
         if plain:
             with self._locked():
@@ -270,7 +269,7 @@ class Directory:
     def write_plainly(self, name: str) -> None:
         """Write a file of certificates once more, if etcdctl could not read it."""
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
-        if not is_plain(text) and not is_encrypted(text):
+        if not is_plain(text) and not is_vault_data(text):
             self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
@@ -413,7 +412,7 @@ class Directory:
         if not data:
             return None
         try:
-            return formats.to_text(self._vault.decrypt(data) if is_encrypted(data) else data)
+            return formats.to_text(self._vault.decrypt(data) if is_vault_data(data) else data)
         except AnsibleError as error:
             raise fatal("etcd_tls_dir/encrypted", file=self._name(name)) from error
 
@@ -462,5 +461,5 @@ def directory_of(loader: DataLoader, templar: t.Any, variables: t.Mapping[str, t
     """
     name = "etcd_tls_authorities"
     texts = templar.template({name: variables.get(name) or {}})[name]
-    is_chosen = "etcd_tls_dir" in load_extra_vars(loader)
-    return Directory(path, getattr(loader, "_vault", None), to_dict(texts), is_chosen=is_chosen)
+    is_chosen = is_extra_variable(loader, "etcd_tls_dir")
+    return Directory(path, run_vault(loader), to_dict(texts), is_chosen=is_chosen)

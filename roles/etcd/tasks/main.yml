@@ -2,11 +2,17 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# Reports tags that would leave out the tasks below. A run without --tags and --skip-tags does not have this task.
+- name: Validate the tags and variables
+  quorum.etcd.validate:
+    required_tag: install
+  tags: "{{ 'never' if ansible_run_tags | list == ['all'] and not ansible_skip_tags else 'always' }}"
+
 - name: Observe the host
+  tags: install
   ansible.builtin.import_tasks: observe.yml
   vars:
     __etcd_installs_client: true
-    __etcd_required_tag: install
 
 # With --tags install, the plan has no turns.
 - name: Plan the cluster

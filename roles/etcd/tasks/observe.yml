@@ -6,7 +6,6 @@
   quorum.etcd.observe:
     spec: __etcd_spec
     validated: "{{ __etcd_again | default(false) }}"
-    required_tag: "{{ __etcd_required_tag | default(omit) }}"
     earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
     verify_backup: "{{ __etcd_verifies | default(false) }}"
     performance: "{{ __etcd_verifies | default(false) }}"
@@ -15,5 +14,3 @@
     password: "{{ etcd_auth_password | default(omit, true) }}"
     new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
   register: __etcd_observed
-  # Where the other tasks are not selected, this only validates the variables.
-  tags: always

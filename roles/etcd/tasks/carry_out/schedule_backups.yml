@@ -7,6 +7,8 @@
   quorum.etcd.backup_schedule:
     service: "{{ __etcd_plan.schedule.service }}"
     config_dir: "{{ __etcd_plan.schedule.config_dir }}"
+    release_dir: "{{ __etcd_plan.server.release_dir }}"
+    owner: "{{ __etcd_plan.spec.user }}"
     schedule: "{{ __etcd_plan.schedule }}"
     restic: "{{ __etcd_restic }}"
     user: "{{ __etcd_plan.spec.auth_user }}"

@@ -199,7 +199,7 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
 def test_the_next_command_is_for_the_group_of_the_cluster(groups: dict[str, list[str]], option: str) -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
     text = _cluster_plan.done_text(
-        cluster, [desired_member(one) for one in cluster.specs], Plan("etcd", "bootstrap"), groups
+        cluster, [desired_member(one) for one in cluster.specs], Plan("etcd", "bootstrap"), {"groups": groups}
     )
     assert text.endswith(f"ansible-playbook quorum.etcd.status{option}")
 

@@ -32,7 +32,7 @@ class Turn(ActionModule):
 
     def __init__(self, answers: t.Sequence[dict[str, t.Any]], **arguments: t.Any) -> None:
         self._task: t.Any = types.SimpleNamespace(
-            args={"plan": "planned", "number": 0, **arguments}, check_mode=False, register="result", async_val=0
+            args={"plan": "planned", "number": 0, **arguments}, check_mode=False, async_val=0
         )
         self.answers = list(answers)
         self.called: list[tuple[str, dict[str, t.Any]]] = []
@@ -172,12 +172,10 @@ def test_a_first_start_gets_the_token_of_the_host_that_has_created_it() -> None:
     assert options["bootstrap_secrets"] == {"ETCD_DISCOVERY_PASSWORD": "secret"}
 
 
-@pytest.mark.parametrize("register", ["result", {"result": "of ansible-core 2.21"}])
-def test_an_earlier_failure_prevents_the_step(register: t.Any) -> None:
+def test_an_earlier_failure_prevents_the_step() -> None:
     """Hosts that were left for the same reason are no cause."""
     turn = Turn([])
-    turn._task.register = register
-    result = turn.run(task_vars=variables(LEAVING, "etcd2", "etcd3", etcd2={"result": {"left": True}}, etcd3={}))
+    result = turn.run(task_vars=variables(LEAVING, "etcd2", "etcd3", etcd2={"__etcd_result": {"left": True}}, etcd3={}))
     assert (result["failed"], result["left"]) == (True, True)
     assert result["msg"] == "etcd3 failed before. etcd1 was not changed."
     assert turn.called == []

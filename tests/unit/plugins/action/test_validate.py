@@ -15,8 +15,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.task import Task
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule
-from ansible_collections.quorum.etcd.plugins.plugin_utils._arguments import lacks_facts, lost_tags, problems
+from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, lost_tags
+from ansible_collections.quorum.etcd.plugins.plugin_utils._arguments import lacks_facts, problems
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.roles import variables
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible.errors import AnsibleFilterError, AnsibleUndefinedVariable
+from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ansible_collections.quorum.etcd.plugins.filter.dns_domains import dns_domains
 
@@ -23,7 +23,7 @@ class Factless(t.Dict[str, t.Any]):
 
 def test_variables_that_use_facts_are_told_with_what_to_do() -> None:
     hosts = {"etcd1": Factless(etcd_bootstrap="dns", etcd_dns_domain="example.com")}
-    with pytest.raises(AnsibleFilterError, match=r"is undefined.*gather them in an earlier play"):
+    with pytest.raises(AnsibleError, match=r"is undefined.*gather them in an earlier play"):
         dns_domains(["etcd1"], hosts)
 
 
@@ -35,5 +35,5 @@ def test_settings_that_do_not_matter_may_use_facts() -> None:
 
 
 def test_variables_that_are_not_valid_are_told() -> None:
-    with pytest.raises(AnsibleFilterError, match="etcd1: etcd_dns_domain"):
+    with pytest.raises(AnsibleError, match="etcd1: etcd_dns_domain"):
         dns_domains(["etcd1"], {"etcd1": {"etcd_bootstrap": "dns"}})

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible.errors import AnsibleFilterError
+from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
@@ -64,7 +64,7 @@ def test_proxies_are_not_members() -> None:
     ("name", "value"), [("etcd_tls", "maybe"), ("etcd_client_port", "2379/tcp"), ("etcd_discovery_size", "three")]
 )
 def test_invalid_variables_are_reported(name: str, value: str) -> None:
-    with pytest.raises(AnsibleFilterError, match=f"n1: .*{name}.* is not valid"):
+    with pytest.raises(AnsibleError, match=f"n1: .*{name}.* is not valid"):
         scrape_targets(["n1"], {"n1": {"etcd_bootstrap": "discovery", name: value}})
     tried(
         "plugin_utils/_targets.py",

@@ -7,18 +7,18 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible.errors import AnsibleFilterError
+from ansible.errors import AnsibleError
 
 from ansible_collections.quorum.etcd.plugins.filter.typed import typed
 
 
 @pytest.mark.parametrize("value", ["PASSWORD: [sesame", "sesame", ["sesame"]])
 def test_a_value_that_may_be_vaulted_is_not_shown(value: t.Any) -> None:
-    with pytest.raises(AnsibleFilterError, match="The value is not ") as refused:
+    with pytest.raises(AnsibleError, match="The value is not ") as refused:
         typed(value, "dict")
     assert "sesame" not in str(refused.value)
 
 
 def test_an_unknown_type() -> None:
-    with pytest.raises(AnsibleFilterError, match="Use list or dict"):
+    with pytest.raises(AnsibleError, match="Use list or dict"):
         typed("a", "lists")

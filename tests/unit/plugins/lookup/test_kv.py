@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible.errors import AnsibleLookupError
+from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
@@ -41,13 +41,13 @@ def test_terms_may_be_lists(lookup: Lookup) -> None:
 def test_any_default_will_do(lookup: Lookup) -> None:
     assert lookup("/a/1", "/nowhere", default=None) == ["1", None]
     assert lookup("/nowhere", default="") == [""]
-    with pytest.raises(AnsibleLookupError, match="Set default"):
+    with pytest.raises(AnsibleError, match="Set default"):
         lookup("/nowhere")
 
 
 @pytest.mark.parametrize("timeout", [0, -1])
 def test_an_invalid_timeout_is_reported(lookup: Lookup, timeout: int) -> None:
-    with pytest.raises(AnsibleLookupError, match="timeout must be greater than 0"):
+    with pytest.raises(AnsibleError, match="timeout must be greater than 0"):
         lookup("/a/1", timeout=timeout)
 
 
@@ -59,7 +59,7 @@ def test_an_error_has_each_message_once(lookup: Lookup, monkeypatch: pytest.Monk
         raise Unreachable(f"etcd1 cannot be reached: {cause}.", endpoint="etcd1", remedy="Start it.") from cause
 
     monkeypatch.setattr(_keys, "connect", connect)
-    with pytest.raises(AnsibleLookupError) as caught:
+    with pytest.raises(AnsibleError) as caught:
         lookup("/a/1")
     assert caught.value.__cause__ is None
     assert str(caught.value).count("Connection refused") == 1

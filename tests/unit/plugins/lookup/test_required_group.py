@@ -8,15 +8,17 @@ import typing as t
 
 import pytest
 from ansible import context
-from ansible.errors import AnsibleLookupError
+from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 
 SERVICES = ("dns", "etcd_discovery")
 
 
-def required_group(groups: dict[str, list[str]], name: str, instead: t.Sequence[str] = ()) -> str:
+def required_group(
+    groups: dict[str, list[str]], name: str, instead: t.Sequence[str] = (), sources: list[str] | None = None
+) -> str:
     module = lookup_loader.get("quorum.etcd.required_group")
-    (found,) = module.run([name], {"groups": groups}, instead=list(instead))
+    (found,) = module.run([name], {"groups": groups, "ansible_inventory_sources": sources}, instead=list(instead))
     return str(found)
 
 
@@ -32,21 +34,19 @@ def required_group(groups: dict[str, list[str]], name: str, instead: t.Sequence[
     ],
 )
 def test_the_reason_for_missing_hosts_is_reported(
-    monkeypatch: pytest.MonkeyPatch,
     inventory: list[str] | None,
     groups: dict[str, list[str]],
     reason: str,
 ) -> None:
-    monkeypatch.setattr(context, "CLIARGS", {"inventory": inventory})
-    with pytest.raises(AnsibleLookupError, match=reason):
-        required_group(groups, "etcd", SERVICES)
+    with pytest.raises(AnsibleError, match=reason):
+        required_group(groups, "etcd", SERVICES, inventory)
 
 
 def test_an_inventory_may_have_services_only() -> None:
     assert required_group({"all": ["ns1"], "dns": ["ns1"]}, "etcd", SERVICES) == "etcd"
-    with pytest.raises(AnsibleLookupError):
+    with pytest.raises(AnsibleError):
         required_group({"all": ["ns1"], "dns": ["ns1"]}, "etcd")
-    with pytest.raises(AnsibleLookupError):
+    with pytest.raises(AnsibleError):
         required_group({"all": ["ns1", "etcd1"], "dns": ["ns1"]}, "etcd", SERVICES)
 
 

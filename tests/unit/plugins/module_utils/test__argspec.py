@@ -49,14 +49,6 @@ def test_own_options_take_precedence_and_rules_add_up() -> None:
     assert repr(shared) == before
 
 
-def test_an_undocumented_option_is_there_where_the_task_sets_it() -> None:
-    assert "new_password" not in connection_spec()["argument_spec"]
-    with patch_module_args({"new_password": "other"}):
-        assert connection_spec()["argument_spec"]["new_password"] == {"type": "str", "no_log": True}
-        documented = {"new_password": {"type": "str"}}
-        assert ArgumentSpec(documented, connection_spec())["argument_spec"]["new_password"] == {"type": "str"}
-
-
 @pytest.mark.parametrize("shows_diff", [False, True])
 def test_a_module_is_run(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, *, shows_diff: bool

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedFiles,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import server
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -113,7 +114,11 @@ def test_a_member_that_has_formed_since_is_not_removed(
 
     monkeypatch.setattr(_datadir, "observe", observe)
     monkeypatch.setattr(server, "decommission", lambda *_arguments, **_options: ["decommission"])
-    monkeypatch.setattr(server, "service_of", lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}))
+    monkeypatch.setattr(
+        local,
+        "service_of",
+        lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}),
+    )
     named = {"last_index": last_index, "member_id": member_id}
     options = params(state="absent", **named, config_dir=str(tmp_path), owner="root")
     module = SimpleNamespace(params=options, check_mode=False, run_command=None)
@@ -195,7 +200,11 @@ def test_data_that_a_person_has_moved_is_moved_aside(
         return []
 
     monkeypatch.setattr(server, "decommission", decommission)
-    monkeypatch.setattr(server, "service_of", lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}))
+    monkeypatch.setattr(
+        local,
+        "service_of",
+        lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}),
+    )
     given = {"member_id": member_id, "last_index": 0, "data_dir": "/new"}
     options = params(state="absent", **given, config_dir=str(tmp_path), owner="root")
     server.update(SimpleNamespace(params=options, check_mode=False, run_command=None))  # type: ignore[arg-type]

@@ -4,41 +4,26 @@
 
 from __future__ import annotations
 
-import gc
 import types
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
-from ansible.errors import AnsibleError
+from ansible.playbook.task import Task
 
+from ansible_collections.quorum.etcd.plugins.action import server, validate
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action
+from ansible_collections.quorum.etcd.plugins.plugin_utils._host_tool import build_archive
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 PLUGINS = sorted((Path(__file__).parents[4] / "plugins" / "action").glob("*.py"))
 
 
-def test_what_exists_when_a_plugin_is_loaded_is_not_searched_for_garbage() -> None:
-    gc.unfreeze()
-    try:
-        type("ActionModule", (Action,), {})
-        assert gc.get_freeze_count() > 0
-    finally:
-        gc.unfreeze()
-
-
-def test_an_ansible_that_is_too_old_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Debian 12 has such a one. It would end with an error in Python."""
-    monkeypatch.setattr(_action, "_CORE", (2, 14))
-    plugin: t.Any = type("ActionModule", (Action,), {})
-    with pytest.raises(AnsibleError, match=r"needs ansible-core 2\.16 or newer"):
-        plugin.run(plugin.__new__(plugin))
-
-
 @pytest.mark.parametrize("path", PLUGINS, ids=lambda path: path.stem)
-def test_every_action_plugin_does_so(path: Path) -> None:
+def test_every_action_plugin_has_the_common_base_class(path: Path) -> None:
     assert "ActionBase" not in path.read_text()
 
 
@@ -66,7 +51,6 @@ def test_old_releases_of_ansible_show_messages_line_by_line(
         def act(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
             return result
 
-    gc.unfreeze()
     assert Own().run() == result
     assert printed == shown
 
@@ -100,3 +84,48 @@ def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str
     )
     plugin._execute_module = lambda *_arguments, **_options: {"failed": True, "msg": "SyntaxError: in a file"}
     assert plugin.call("server_info", {}, {})["failed"]
+
+
+def make_plugin(plugin_class: t.Any, **options: t.Any) -> t.Any:
+    task = Task()
+    task.args = options
+    plugin = plugin_class(task, mock.Mock(has_native_async=False), mock.Mock(), None, None, None)
+    plugin._execute_module = mock.Mock(return_value={"failed": True, "module_stdout": "", "module_stderr": "Killed"})
+    return plugin
+
+
+def test_a_module_that_dies_is_not_run_again() -> None:
+    plugin = make_plugin(server.ActionModule, state="stopped")
+    assert plugin.run(task_vars={})["failed"]
+    plugin._execute_module.assert_called_once()
+
+
+def test_a_module_without_the_role_gets_the_host_tool_and_can_run_in_the_background() -> None:
+    plugin = make_plugin(server.ActionModule, version="3.6.16")
+    plugin._task.async_val = 60
+    plugin.run(task_vars={})
+    call = plugin._execute_module.call_args
+    assert call.args == ("quorum.etcd.server", {"version": "3.6.16", "host_tool": build_archive()})
+    assert call.kwargs["wrap_async"] is True
+
+
+@pytest.mark.parametrize(
+    ("module", "options", "added"),
+    [
+        ("server", {"state": "started"}, ["host_tool"]),
+        ("server", {"phase": "wait"}, []),
+        ("server", {"state": "absent"}, []),
+        ("server", {"deployment": "procfile"}, []),
+        ("server_info", {}, ["host_tool_checksum"]),
+        ("backup_schedule", {"files": {"timer": "[Timer]"}}, ["host_tool"]),
+        ("backup_schedule", {}, []),
+        ("member", {}, []),
+    ],
+)
+def test_only_calls_that_need_the_host_tool_get_it(module: str, options: dict[str, t.Any], added: list[str]) -> None:
+    assert list(_action.host_tool_options(module, options)) == added
+
+
+def test_options_get_their_defaults_in_the_class_that_mitogen_derives() -> None:
+    derived = type("quorum.etcd.validate", (validate.ActionModule,), {"__module__": "ansible_mitogen.strategy"})
+    assert make_plugin(derived)._options() == {"required_tag": None}

@@ -87,16 +87,10 @@ def known_to_the_plan(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> Cl
     return gather("etcd", made.hosts, made.errors.get("etcd", ()), made.evaluate)
 
 
-@pytest.mark.parametrize(
-    ("given", "is_valid"),
-    [({"ansible_run_tags": ["other"]}, True), ({"etcd_client_port": "x"}, False)],
-    ids=["other tags", "invalid"],
-)
-def test_variables_are_validated_whether_the_host_is_observed_or_not(given: dict[str, t.Any], is_valid: bool) -> None:
-    """The task has the tag ``always``, and the others of the role have not."""
+def test_variables_are_validated_before_the_host_is_observed() -> None:
     theirs = HostVars({host: {} for host in HOSTS})
-    result = act(observe, OBSERVE, role("etcd1", theirs, **given), {"server": "not asked"})
-    assert result == {"changed": False} if is_valid else "etcd_client_port" in result["msg"]
+    result = act(observe, OBSERVE, role("etcd1", theirs, etcd_client_port="x"), {"server": "not asked"})
+    assert "etcd_client_port" in result["msg"]
 
 
 def specs(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> dict[str, MemberSpec]:

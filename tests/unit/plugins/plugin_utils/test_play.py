@@ -30,8 +30,12 @@ def unread(place: Path, *, inventory: str = "inventory/hosts", plays: str = "x")
     (place / "inventory").mkdir(exist_ok=True)
     (place / "inventory" / "hosts").touch()
     command_line = {"args": (str(place / "site.yml"),), "inventory": [str(place / inventory), "web1,"]}
-    variables = {"playbook_dir": str(place / plays), "groups": GROUPS}
-    found = unread_variables(HOSTS, variables, command_line, DataLoader())
+    variables = {
+        "playbook_dir": str(place / plays),
+        "groups": GROUPS,
+        "ansible_inventory_sources": command_line["inventory"],
+    }
+    found = unread_variables(HOSTS, variables, command_line["args"], DataLoader())
     return [str(Path(path).relative_to(place)) for path in found]
 
 
@@ -76,14 +80,13 @@ def test_a_playbook_of_a_collection_has_the_working_directory(tmp_path: Path, mo
     write(tmp_path, "group_vars/etcd.yml")
     monkeypatch.chdir(tmp_path)
     known = {"playbook_dir": "/collections/quorum/etcd/playbooks", "groups": GROUPS}
-    command_line = {"args": ("quorum.etcd.site",), "inventory": None}
-    assert list(unread_variables(HOSTS, known, command_line, DataLoader())) == [
+    assert list(unread_variables(HOSTS, known, ("quorum.etcd.site",), DataLoader())) == [
         str(tmp_path / "group_vars" / "etcd.yml")
     ]
 
 
 def test_no_playbook_means_no_unread_variables() -> None:
-    assert list(unread_variables(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, {}, DataLoader())) == []
+    assert list(unread_variables(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, None, DataLoader())) == []
 
 
 def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:
@@ -132,16 +135,16 @@ def test_a_host_that_has_not_run_the_role_is_no_member_if_the_inventory_makes_a_
 
 
 def test_values_from_a_vault_are_text() -> None:
-    class Encrypted:
+    class AnsibleVaultEncryptedUnicode:
         """A value in a dictionary, before ansible-core 2.19."""
-
-        __ENCRYPTED__ = True
 
         def __str__(self) -> str:
             return "secret"
 
     templar: t.Any = types.SimpleNamespace(template=lambda value: value)
-    assert value_of(templar, "a", {"a": {"b": [Encrypted()]}, "omit": "omitted"}) == {"a": {"b": ["secret"]}}
+    assert value_of(templar, "a", {"a": {"b": [AnsibleVaultEncryptedUnicode()]}, "omit": "omitted"}) == {
+        "a": {"b": ["secret"]}
+    }
 
 
 def test_variables_are_evaluated_again_if_they_depend_on_a_change() -> None:

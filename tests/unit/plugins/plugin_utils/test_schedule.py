@@ -11,15 +11,16 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
-from ansible_collections.quorum.etcd.tests.unit.own_archive import own_archive
+from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.test_schedule import Systemd
 
 
 def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:
     options = {"cluster": "a", "service": "etcd", "config_dir": str(tmp_path), "every": "1h", "log_every": "1m"}
     files = files_of({**options, "keep": "7d", "directory": str(tmp_path / "backups"), "metrics": ""})
-    archive = own_archive(tmp_path / "payload.zip")
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path), archive=archive)
+    schedule = Schedule(
+        "etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path), tool=host_tool(tmp_path / "releases")
+    )
     schedule.write(files, check_mode=False)
     assert schedule.digest() == digest(files)
     for unit, reason in (("service", "cannot be run|has no installed instance"), ("log_service", "There is no log")):

@@ -60,9 +60,6 @@ class Action(CopyingAction):
         done = subprocess.run(arguments[0], shell=True, capture_output=True, text=True, check=False)
         return {"stdout": done.stdout, "stdout_lines": done.stdout.splitlines()}
 
-    def _remove_tmp_path(self, *arguments: t.Any, **_options: t.Any) -> None:
-        shutil.rmtree(arguments[0])
-
 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Path:
@@ -167,7 +164,9 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     class Restore(Action, TransferringAction):
         def _low_level_execute_command(self, *arguments: t.Any, **_options: t.Any) -> dict[str, t.Any]:
             shown = "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/vda1 9000 8994 6 100% /\n"
-            return {"stdout": shown, "stdout_lines": []} if arguments[0].startswith("df ") else {"stdout_lines": []}
+            return (
+                {"stdout": shown} if arguments[0].startswith("df ") else super()._low_level_execute_command(*arguments)
+            )
 
     snapshot = tmp_path / "a.db"
     snapshot.write_bytes(bytes(4096))

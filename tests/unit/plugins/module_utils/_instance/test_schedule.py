@@ -14,11 +14,15 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import packed
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.host_tool import (
+    DEFAULT_PYTHON,
+    VERSION,
+    stable_interpreter_path,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.schedule import Schedule, report
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import write_gauges, write_metrics
-from ansible_collections.quorum.etcd.tests.unit.own_archive import own_archive
+from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
@@ -82,8 +86,7 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
     systemd, config_dir = Systemd(tmp_path), tmp_path / "etcd"
     config_dir.mkdir()
     former = [config_dir / name for name in ("backup.py", "backup_files.py", "log_archive.py")]
-    archive = own_archive(tmp_path / "payload.zip")
-    schedule = Schedule("etcd", str(config_dir), systemd, root=str(tmp_path), archive=archive)
+    schedule = Schedule("etcd", str(config_dir), systemd, root=str(tmp_path), tool=host_tool(tmp_path / "releases"))
     archived = {**FILES, "log_service": UNIT}
     for kill_at in (1, 2, 3, 0):
         for path in former:
@@ -97,28 +100,35 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
             assert all(path.exists() for path in former), systemd.calls
         else:
             assert schedule.write(archived, check_mode=False)
-    assert sorted(os.listdir(config_dir)) == ["backup.env", "backup.json", "backup.pyz", "python"]
+    assert sorted(os.listdir(config_dir)) == ["backup.env", "backup.json", "backup.pyz", "backup.sum", "python"]
     assert schedule.digest()
     assert schedule.write(archived, check_mode=False) == []
     schedule.remove()
     assert os.listdir(config_dir) == []
 
 
-def test_a_program_of_another_version_is_replaced(tmp_path: Path) -> None:
-    """Other parts of the collection do not restart it."""
-
-    def schedule(**changed: str) -> Schedule:
-        archive = own_archive(tmp_path / "payload.zip", **changed)
-        return Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), archive=archive)
-
+def test_the_units_restart_with_another_host_tool(tmp_path: Path) -> None:
+    """The module server may have installed the tool earlier in the same run."""
     systemd = Systemd(tmp_path)
-    schedule().write(FILES, check_mode=False)
-    assert schedule(_model="pass").digest()
-    newer = schedule(**{"_snapshot/restic": "pass"})
-    assert newer.digest() == ""
-    assert newer.write(FILES, check_mode=True)
-    assert newer.write(FILES, check_mode=False)
-    assert newer.digest()
+    former, present = (host_tool(tmp_path / "releases", change=change) for change in ("former", ""))
+    Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=former).write(FILES, check_mode=False)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
+    assert schedule.digest() == ""
+    present.install("etcd")
+    assert schedule.digest() == ""
+    assert schedule.write(FILES, check_mode=True)
+    assert schedule.write(FILES, check_mode=False)
+    assert schedule.digest()
+    assert (tmp_path / "backup.pyz").samefile(present.path)
+
+
+def test_an_older_collection_leaves_the_units_of_a_newer_tool_alone(tmp_path: Path) -> None:
+    systemd = Systemd(tmp_path)
+    newer, present = (host_tool(tmp_path / "releases", version) for version in (VERSION + 1, VERSION))
+    Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=newer).write(FILES, check_mode=False)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
+    assert schedule.digest()
+    assert schedule.write(FILES, check_mode=False) == []
 
 
 def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
@@ -166,7 +176,7 @@ def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
     schedule.write(FILES, check_mode=False)  # as long as the default is another version
     assert schedule.digest()
     default.symlink_to(version)
-    monkeypatch.setattr(packed, "PYTHON", str(default))
+    monkeypatch.setattr(f"{stable_interpreter_path.__module__}.DEFAULT_PYTHON", str(default))
     assert schedule.digest() == "", "the next run schedules it again"
     assert schedule.write(FILES, check_mode=False)
     assert os.readlink(tmp_path / "python") == str(default)
@@ -176,10 +186,10 @@ def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
 def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
     """It may have the library for gRPC."""
     (tmp_path / "bin").mkdir()
-    (tmp_path / "bin/python").symlink_to(packed.PYTHON)
-    assert packed.lasting(str(tmp_path / "bin/python")) == packed.PYTHON
+    (tmp_path / "bin/python").symlink_to(DEFAULT_PYTHON)
+    assert stable_interpreter_path(str(tmp_path / "bin/python")) == DEFAULT_PYTHON
     (tmp_path / "pyvenv.cfg").touch()
-    assert packed.lasting(str(tmp_path / "bin/python")) == str(tmp_path / "bin/python")
+    assert stable_interpreter_path(str(tmp_path / "bin/python")) == str(tmp_path / "bin/python")
 
 
 def test_no_metrics_stay_behind(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import startup_files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import changes
 
 ENVIRONMENT = {
@@ -37,31 +37,31 @@ def on_host(tmp_path: Path) -> t.Callable[[str], str]:
 def test_a_file_that_changed_since_the_start(
     tmp_path: Path, on_host: t.Callable[[str], str], name: str, noticed: bool
 ) -> None:
-    started = {**ENVIRONMENT, **observe.digests(ENVIRONMENT, on_host)}
+    started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
     (tmp_path / name).write_text("a")
     os.utime(tmp_path / name, (1, 1))
-    assert observe.outdated(started, on_host) == ()
+    assert startup_files.outdated(started, on_host) == ()
     (tmp_path / name).write_text("b")
-    assert observe.outdated(started, on_host) == ((f"/pki/{name}",) if noticed else ())
-    now = {**ENVIRONMENT, **observe.digests(ENVIRONMENT, on_host)}
+    assert startup_files.outdated(started, on_host) == ((f"/pki/{name}",) if noticed else ())
+    now = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
     assert len(changes(started, now)) == noticed
-    assert observe.outdated(now, on_host) == ()
+    assert startup_files.outdated(now, on_host) == ()
 
 
 def test_a_secret_key_is_known_by_its_time_alone(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
-    before = observe.digests(ENVIRONMENT, on_host)
+    before = startup_files.digests(ENVIRONMENT, on_host)
     (tmp_path / "token.key").write_text("b")
     os.utime(tmp_path / "token.key", (1, 1))
-    assert observe.digests(ENVIRONMENT, on_host) == before
+    assert startup_files.digests(ENVIRONMENT, on_host) == before
 
 
 def test_what_is_not_known_is_no_change(tmp_path: Path, on_host: t.Callable[[str], str]) -> None:
     """A file that is gone, or one that this host does not see; and a server that was started without digests."""
-    started = {**ENVIRONMENT, **observe.digests(ENVIRONMENT, on_host)}
-    assert observe.outdated(ENVIRONMENT, on_host) == ()
+    started = {**ENVIRONMENT, **startup_files.digests(ENVIRONMENT, on_host)}
+    assert startup_files.outdated(ENVIRONMENT, on_host) == ()
     assert changes(ENVIRONMENT, started, ignore=()) == ()
     for name in FILES:
         (tmp_path / name).unlink()
-    assert observe.digests(ENVIRONMENT, on_host) == {}
-    assert observe.outdated(started, on_host) == ()
+    assert startup_files.digests(ENVIRONMENT, on_host) == {}
+    assert startup_files.outdated(started, on_host) == ()
     assert changes(started, ENVIRONMENT, ignore=()) == ()

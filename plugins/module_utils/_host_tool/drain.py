@@ -1,0 +1,139 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The subcommand ``drain``, known to users as ``etcd-away``: stop all members of a machine before it reboots."""
+
+# The host tool has no AnsibleModule.run_command.
+# pylint: disable=ansible-bad-function
+
+from __future__ import annotations
+
+import argparse
+import glob
+import json
+import os
+import subprocess
+import sys
+import time
+import typing as t
+
+from .._instance import away
+from .member import change_state
+
+_EXIT_LATER = 75  # EX_TEMPFAIL of sysexits.h
+_EXIT_PROTOCOL = 76  # EX_PROTOCOL
+_EXIT_INTERRUPTED = 130  # as in shells
+_POLL_SECONDS = 0.2
+
+
+def main(config_dir: str, arguments: t.Sequence[str]) -> int:
+    """Return 0 if all members have stopped, 75 if a cluster cannot spare its member now, and 1 for other failures."""
+    options = _parse(arguments)
+    if options.module:
+        return _answer_previous_version(config_dir)
+    # A unit calls CONFIG/away, and stops only its own member. Under any other name, the command is for the machine.
+    is_unit = options.called_as == away.COMMAND
+    candidates = [config_dir] if is_unit else [config_dir, *_linked_instances().values()]
+    instances = sorted(
+        directory
+        for directory in set(map(os.path.realpath, candidates))
+        if os.path.exists(os.path.join(directory, away.OPTIONS))
+    )
+    if options.back:
+        return max((_change(instance, "back", options.wait) for instance in instances), default=0)
+    if is_unit:
+        _wait_for_earlier_units(config_dir)
+    for number, instance in enumerate(instances):
+        status = _change(instance, "away", options.wait)
+        if status:
+            _start_again(instances[: number + (status == _EXIT_INTERRUPTED)], options.wait)
+            return status
+    return _reboot(instances, options.wait) if options.reboot else 0
+
+
+def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog=os.path.basename(away.LINK),
+        description="Stop the etcd members of this machine before it reboots, if their clusters can spare them.",
+        epilog=f"Exit status: 0 if they have stopped, {_EXIT_LATER} if a cluster cannot spare one now, and 1 if "
+        "something else failed. Unless it is 0, all members run.",
+    )
+    parser.add_argument("--wait", type=float, default=60, metavar="SECONDS", help="for the clusters; default: 60")
+    then = parser.add_mutually_exclusive_group()
+    then.add_argument("--reboot", action="store_true", help="reboot then; if that fails, start them again")
+    then.add_argument("--back", action="store_true", help="start them again, if the machine does not reboot")
+    parser.add_argument("--called-as", default="", help=argparse.SUPPRESS)
+    parser.add_argument("--module", help=argparse.SUPPRESS)
+    options = parser.parse_args(arguments)
+    if not 0 <= options.wait < float("inf"):
+        parser.exit(1, f"--wait: {options.wait:g} is not a valid number of seconds.\n")
+    return options
+
+
+def _linked_instances() -> dict[str, str]:
+    """Return the configuration directories of the machine's instances, by service, in the order of their links."""
+    links = sorted(glob.glob(f"{away.LINK}*"))
+    return {link[len(away.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
+
+
+def _wait_for_earlier_units(config_dir: str) -> None:
+    """Wait for the members of other clusters that are stopping now, and whose services come first.
+
+    Without a fixed order, two machines that shut down together could each stop the member that the other waits for.
+    """
+    earlier = []
+    for service, directory in _linked_instances().items():
+        if directory == os.path.realpath(config_dir):
+            break
+        earlier.append(service)
+    command = ["systemctl", "is-active", *earlier]
+    while earlier and "deactivating" in subprocess.run(command, capture_output=True, text=True, check=False).stdout:
+        time.sleep(_POLL_SECONDS)
+
+
+def _change(config_dir: str, state: str, wait_seconds: float) -> int:
+    """Stop or start the member of one instance, print what was done, and return the exit status."""
+    try:
+        outcome = change_state(config_dir, state, wait_seconds)
+    except KeyboardInterrupt:
+        return _EXIT_INTERRUPTED
+    if outcome.error:
+        sys.stderr.write(f"{outcome.error}\n")
+        return _EXIT_LATER if outcome.temporary else 1
+    sys.stdout.write("".join(f"{line}\n" for line in outcome.lines))
+    return 0
+
+
+def _start_again(stopped: t.Iterable[str], wait_seconds: float) -> None:
+    for config_dir in stopped:
+        _change(config_dir, "back", wait_seconds)
+
+
+def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
+    """Reboot, or start the members again if systemd refuses, as it does while apt installs updates."""
+    sys.stdout.flush()  # so that the stopped members are listed before the output of systemctl
+    try:
+        status = subprocess.run(["systemctl", "reboot"], check=False).returncode
+    except KeyboardInterrupt:
+        status = _EXIT_INTERRUPTED
+    if not status:
+        return 0
+    sys.stderr.write("The machine does not reboot, and its members start again.\n")
+    _start_again(stopped, wait_seconds)
+    return _EXIT_INTERRUPTED if status == _EXIT_INTERRUPTED else 1
+
+
+def _answer_previous_version(config_dir: str) -> int:
+    """Stop or start this member for the ``etcd-away`` of another instance that release 3b8250f9 still manages.
+
+    That command calls ``CONFIG/away --module server`` with the line ``{}`` and a request. A controller with that
+    release sends checksums in the first line instead, and uses its own code if it gets no answer.
+    """
+    if sys.stdin.readline().strip() != "{}":
+        return _EXIT_PROTOCOL
+    request = json.load(sys.stdin)["ANSIBLE_MODULE_ARGS"]
+    outcome = change_state(config_dir, request["state"], request["gate_timeout"])
+    answer = {"failed": bool(outcome.error), "msg": outcome.error, "temporary": outcome.temporary}
+    json.dump({**answer, "actions": outcome.lines, "notes": []}, sys.stdout)
+    return 0

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The entry point of the host tool, which runs on the hosts without Ansible. See ``_instance/host_tool``.
+
+A run may replace the tool while it is running. All imports are therefore at the top of the files.
+"""
+
+from __future__ import annotations
+
+import sys
+import typing as t
+
+from .._archive import program as backup
+from .._instance.away import read_options
+from .._instance.fence import guard
+from . import drain
+
+_USAGE = """\
+usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
+
+  drain CONFIG_DIR [--help]      stop the members of this machine before it reboots
+  fence CONFIG_DIR [--watch]     check whether the other data center has taken over
+  snapshot BACKUP_JSON           take the scheduled snapshot
+  log BACKUP_JSON                archive the WAL until interrupted
+  keep BACKUP_JSON MEMBER_ID     prune the WAL archive, and store it in the restic repository
+"""
+_EXIT_USAGE = 2
+
+
+def main(arguments: t.Sequence[str]) -> int:
+    """Run a subcommand, and return the exit status."""
+    subcommand = arguments[0] if len(arguments) > 1 else ""
+    if subcommand == "drain":
+        return drain.main(arguments[1], arguments[2:])
+    if subcommand == "fence":
+        return guard(read_options(arguments[1]), watches="--watch" in arguments)
+    if subcommand in ("snapshot", "log", "keep"):
+        backup.main(arguments)
+        return 0
+    sys.stderr.write(_USAGE)
+    return _EXIT_USAGE

@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Stop one member for a reboot or start it again, as the module ``server`` does with ``away`` and ``back``."""
+
+# The host tool has no AnsibleModule.run_command.
+# pylint: disable=ansible-bad-function
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import subprocess
+import traceback
+import typing as t
+
+# The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
+from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
+from .._client.transport import Connection
+from .._errors import InvalidInput, QuorumError
+from .._instance.away import read_options
+from .._instance.host_tool import DEFAULT_DIRECTORY
+from .._rollout.absence import change_absence
+from .._rollout.local import build_context, run_locked
+from .._snapshot.programs import variables_in
+
+# The defaults of the module's options that away.json does not have.
+_DEFAULTS: dict[str, t.Any] = {
+    "release_dir": DEFAULT_DIRECTORY,
+    "procfile_runner": "honcho",
+    "group": None,
+    "transport": "auto",
+    "wait_for_quorum": True,
+    "start_timeout": 120.0,
+}
+_EXIT_NOT_FOUND = 127  # as in shells
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    """What was done, or the error. ``temporary`` means that the cluster may be able to spare the member later."""
+
+    lines: tuple[str, ...] = ()
+    error: str = ""
+    temporary: bool = False
+
+
+def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
+    """Bring the member of an instance into the state ``away`` or ``back``."""
+    try:
+        options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}
+        context = build_context(options, run_command, read_connection(config_dir, os.environ))
+        result = run_locked(context, options, lambda: change_absence(context, options))
+    except QuorumError as error:
+        return Outcome(error=str(error), temporary=bool(error.details.get("temporary")))
+    except Exception as error:  # noqa: BLE001 - the caller must still start the members that it has already stopped
+        lacks_privileges = isinstance(error, PermissionError) and os.geteuid() != 0
+        return Outcome(error="Run this as root." if lacks_privileges else traceback.format_exc().rstrip())
+    return Outcome((*result.actions, *result.notes))
+
+
+def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:
+    """Read the connection from etcdctl's variables. Without a user there, use the login of the scheduled backups.
+
+    :raises InvalidInput: the user has no password.
+    """
+    login = environment
+    if "ETCDCTL_USER" not in environment:
+        login = {**environment, **variables_in(os.path.join(config_dir, "backup.env"))}
+    user, colon, inline_password = login.get("ETCDCTL_USER", "").partition(":")
+    password = login.get("ETCDCTL_PASSWORD", inline_password if colon else None)
+    if user and password is None:
+        raise InvalidInput(f"The user {user} has no password.", remedy="Set ETCDCTL_PASSWORD.")
+    return Connection(
+        user=user or None,
+        password=password,
+        ca_path=environment.get("ETCDCTL_CACERT") or None,
+        client_cert=environment.get("ETCDCTL_CERT") or None,
+        client_key=environment.get("ETCDCTL_KEY") or None,
+    )
+
+
+def run_command(
+    args: list[str], *, cwd: str | None = None, data: str | None = None, environ_update: dict[str, str] | None = None
+) -> tuple[int, str, str]:
+    """Run a command, and return its exit status, standard output and standard error."""
+    try:
+        done = subprocess.run(
+            args,
+            cwd=cwd,
+            input=data or "",
+            env={**os.environ, **(environ_update or {})},
+            capture_output=True,
+            text=True,
+            errors="replace",
+            check=False,
+        )
+    except OSError as error:
+        return _EXIT_NOT_FOUND, "", str(error)
+    return done.returncode, done.stdout, done.stderr

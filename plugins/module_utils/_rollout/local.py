@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Connect an update to the real host. The module ``server`` and the host tool both pass that module's options."""
+
+from __future__ import annotations
+
+import os
+import time
+import typing as t
+
+from .._client.cluster import check_endpoints
+from .._client.transport import Connection
+from .._cluster.lock import Lock
+from .._errors import ServerFailed
+from .._instance import datadir, process
+from .._instance.containers import Programs
+from .._instance.environment import text_of
+from .._instance.files import note_change
+from .._instance.instance import (
+    DesiredServer,
+    connector,
+    engine_of,
+    files_of,
+    instance_of,
+    owner_of,
+    process_observer,
+    service_of,
+)
+from .._instance.keepers import Keepers
+from .._model import RunCommand
+from .context import Context, UpdateResult
+from .relay import reachable
+
+
+def build_context(
+    options: t.Mapping[str, t.Any], run: RunCommand, connection: Connection, *, check_mode: bool = False
+) -> Context:
+    """Build the context through which an update reads and changes this host."""
+    instance, owner = instance_of(options), owner_of(options)
+    service = service_of(instance, run)
+    desired = DesiredServer(stringify(options.get("environment") or {}), options.get("unit") or "")
+    reads_last_index = options.get("last_index") is not None
+    return Context(
+        service=service,
+        files=files_of(instance, run, owner=owner, dry=check_mode),
+        owner=owner,
+        run=run,
+        connect=connector(instance, connection, run, transport=options["transport"], desired=desired),
+        check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
+        observe=process_observer(service),
+        data=lambda path, wal_path: datadir.observe(path, wal_path=wal_path, last_index=reads_last_index),
+        move_aside=lambda path: datadir.move_aside(path, now=time.time()),
+        clock=time,
+        reachable=reachable,
+        listeners=process.listeners,
+        keepers=Keepers(service, run),
+        programs=Programs(engine_of(instance, run), run),
+        lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
+    )
+
+
+def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Callable[[], UpdateResult]) -> UpdateResult:
+    """Make a change while holding the lock of the instance, and record the outcome in ``changes.log``."""
+    longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
+    reason, run = options.get("reason"), options.get("run")
+    with context.files.locked(longest_update_seconds, make=options["state"] == "started"):
+        try:
+            result = change()
+        except ServerFailed as failure:
+            outcome = "failed, and was rolled back" if failure.details.get("rolled_back") else "failed"
+            keys = [changed["key"] for changed in failure.details.get("changes", ())]
+            _record(context, reason or "update", keys, outcome, run=run)
+            raise
+        # The phase that only waits belongs to a change that is already recorded.
+        if result.changed and not context.files.dry and options.get("phase") != "wait":
+            _record(context, reason or ", ".join(result.actions), [changed.key for changed in result.changes], run=run)
+        return result
+
+
+def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Convert numbers and booleans from YAML to the strings that etcd expects."""
+    return {key: text_of(value) for key, value in environment.items()}
+
+
+def _record(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
+    """Record a change with the settings that differed, unless the host no longer has the instance."""
+    settings = ", ".join(key for key in keys if key.startswith("ETCD_"))
+    if context.files.is_managed():
+        text = "; ".join(filter(None, (f"{text}: {settings}" if settings else text, outcome)))
+        note_change(context.files.config_dir, text, time.time(), run)

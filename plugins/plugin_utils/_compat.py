@@ -1,0 +1,286 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""All undocumented parts of ansible-core that the controller's plugins use, and all differences between its versions.
+
+Each function says why the documented API is not enough. ``tests/unit/test_layers.py`` keeps other files from using
+these parts, and ``test__compat.py`` runs each function with every supported version.
+"""
+
+# ruff: noqa: SLF001
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shlex
+import typing as t
+
+from ansible import constants, context, errors
+from ansible.inventory.manager import IGNORED, InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, is_encrypted
+from ansible.plugins.callback.default import CallbackModule
+from ansible.plugins.loader import callback_loader
+from ansible.release import __version__
+from ansible.utils.vars import load_extra_vars
+from ansible.vars.clean import namespace_facts
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+T = t.TypeVar("T")
+
+CORE = tuple(int(number) for number in __version__.split(".")[:2])
+_HAS_DATA_TAGGING = CORE >= (2, 19)
+_OLDEST_CORE = (2, 16)
+
+# Ansible itself only warns about requires_ansible. This check runs at import, because older versions may run on a
+# Python that cannot import the rest of the collection.
+if CORE < _OLDEST_CORE:
+    raise errors.AnsibleError(
+        f"quorum.etcd needs ansible-core {'.'.join(map(str, _OLDEST_CORE))} or newer, and this is {__version__}. "
+        "Nothing was changed. Install a newer version, for example with `pipx install ansible-core`. In AWX, select "
+        "an execution environment that has one."
+    )
+
+# Before 2.19, Ansible calls any other error of a lookup an unhandled exception. Later, these names are only aliases of
+# AnsibleError, and are due for deprecation.
+FilterFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else errors.AnsibleFilterError
+LookupFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else errors.AnsibleLookupError
+
+
+# --- Templates and variables ---
+
+
+def as_data(value: T) -> T:
+    """Return a value whose strings Ansible never evaluates as templates. Since 2.19, that is the default."""
+    if _HAS_DATA_TAGGING:
+        return value
+    from ansible.utils.unsafe_proxy import wrap_var  # due for deprecation
+
+    return t.cast("T", wrap_var(value))
+
+
+def is_vaulted(value: object) -> bool:
+    """Return whether a value is an inline vault. Its class has no documented name, and changed in 2.19."""
+    return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
+
+
+def copy_templar(templar: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
+    """Return a templar for other variables. Before 2.19, lookups in a plain copy read the original's variables."""
+    copy = templar.copy_with_new_env(available_variables=variables)
+    if not _HAS_DATA_TAGGING:
+        environment = vars(copy).get("_environment") or copy.environment  # late patch releases warn of the latter
+        lookups = {"lookup": copy._lookup, "query": copy._query_lookup, "q": copy._query_lookup}
+        environment.globals = {**environment.globals, **lookups}
+    return copy
+
+
+def evaluate_condition(templar: t.Any, condition: t.Any) -> bool:
+    """Evaluate the condition of a ``when`` keyword, for which the templar has a method only since 2.19."""
+    if _HAS_DATA_TAGGING:
+        return bool(templar.evaluate_conditional(condition))
+    return bool(templar.template(f"{{{{ 1 if {condition} else '' }}}}"))
+
+
+def flatten_terms(terms: t.Iterable[t.Any]) -> list[t.Any]:
+    """Flatten the terms of a lookup by one level, like the private method of ``LookupBase``."""
+    return [item for term in terms for item in (term if isinstance(term, (list, tuple)) else [term])]
+
+
+def raw_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
+    """Return the variables of a host without evaluating them.
+
+    ``hostvars[host]`` searches every value for templates, which for registered results takes most of a plan's time.
+    """
+    return t.cast("t.Mapping[str, t.Any]", hostvars.raw_get(host))
+
+
+def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
+    """Return the variables that a host has in a task. ``hostvars`` lacks the variables of the play and the role."""
+    inventory_host = hostvars._inventory.get_host(host)
+    return dict(task.get_variable_manager().get_vars(play=task.play, host=inventory_host, task=task))
+
+
+def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
+    """Return the variables that the inventory source sets for a host. ``hostvars`` mixes them with all others."""
+    inventory_host = hostvars._inventory.get_host(host)
+    of_groups = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}
+    return {**of_groups, **inventory_host.vars}
+
+
+def is_extra_variable(loader: DataLoader, name: str) -> bool:
+    """Return whether ``--extra-vars`` sets a variable. Nothing else tells where a value comes from."""
+    return name in load_extra_vars(loader)
+
+
+def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Add facts to the variables under both of their names, as Ansible does only after the task has ended."""
+    return {**variables, **facts, **namespace_facts(facts)}
+
+
+def connection_variable_names() -> frozenset[str]:
+    """Return the names of the connection variables, which begin with ``ansible_`` like facts."""
+    return frozenset(name for names in constants.MAGIC_VARIABLE_MAPPING.values() for name in names)
+
+
+# --- Plays, tasks and results ---
+
+
+def enclosing_includes(task: t.Any) -> t.Iterator[t.Any]:
+    """Yield the dynamic includes around a task, the closest first. A task does not inherit their tags or conditions."""
+    while task is not None:
+        if not getattr(task, "statically_loaded", True):
+            yield task
+        task = getattr(task, "_parent", None)
+
+
+def play_strategy(task: t.Any) -> str:
+    """Return the strategy of a task's play, for which there is no special variable."""
+    return str(getattr(task.play, "strategy", None) or "linear")
+
+
+class TaskOutcome(t.NamedTuple):
+    """What a callback is told about a task on a host."""
+
+    host: str
+    action: str
+    result: t.Mapping[str, t.Any]
+
+
+def read_task_outcome(outcome: t.Any) -> TaskOutcome:
+    """Read the argument of a callback's method. It has public attributes only since 2.19."""
+    if _HAS_DATA_TAGGING:
+        return TaskOutcome(outcome.host.get_name(), outcome.task.action, outcome.result)
+    return TaskOutcome(outcome._host.get_name(), outcome._task.action, outcome._result)
+
+
+def hide_result(result: dict[str, t.Any]) -> None:
+    """Keep a result out of the output. The keyword ``no_log`` would hide the errors of the task as well."""
+    result["_ansible_no_log"] = True
+
+
+def hide_connection_output(connection: t.Any) -> None:
+    """Keep a connection from printing what modules return with ``-vvv``. See ``hide_result``."""
+    connection._play_context.no_log = True
+
+
+# --- Configuration and command line ---
+
+
+def ansible_setting(name: str) -> t.Any:
+    """Return a setting of Ansible. The lookup ``config`` needs a templar, which several callers do not have."""
+    return getattr(constants, name)
+
+
+def setting_with_origin(name: str) -> tuple[t.Any, str]:
+    """Return a setting of Ansible and where it was set, for a message that says where to change it."""
+    value, origin = constants.config.get_config_value_and_origin(name)
+    return value, str(origin)
+
+
+def command_line_option(name: str) -> t.Any:
+    """Return an option of the command line for which there is no special variable, or ``None``."""
+    return context.CLIARGS.get(name)
+
+
+def prints_for_people() -> bool:
+    """Return whether the stdout callback is the default callback or extends it, and does not print JSON or the like."""
+    callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
+    return callback is None or issubclass(callback, CallbackModule)
+
+
+def read_pipelining(connection: t.Any, variables: t.Mapping[str, t.Any]) -> bool | None:
+    """Return whether the user has turned pipelining on or off, or ``None`` if it is left to the default.
+
+    Before 2.18, Ansible copies the default into the task's variables. The variable ``vars`` predates that copy.
+    """
+    if CORE < (2, 18):
+        variables = variables.get("vars", variables)
+    try:
+        value, origin = connection.get_option_and_origin("pipelining", hostvars=variables)
+    except KeyError:  # the connection has no such option
+        return False
+    return None if origin == "default" else bool(value)
+
+
+# --- Inventories and vaults ---
+
+
+def is_ignored_in_inventory(name: str) -> bool:
+    """Return whether Ansible skips this entry of an inventory directory. The settings list only some of the names."""
+    return bool(IGNORED.search(os.fsencode(name)))
+
+
+def load_inventory(path: str, loader: DataLoader, group: str) -> tuple[list[str], t.Any]:
+    """Load another inventory, and return the hosts of a group with the ``hostvars``.
+
+    ``ansible-inventory`` would print the variables without evaluating their templates.
+    """
+    manager = InventoryManager(loader=loader, sources=[path])
+    hostvars = HostVars(manager, VariableManager(loader=loader, inventory=manager), loader)
+    return [host.name for host in manager.get_hosts(group)] if group in manager.groups else [], hostvars
+
+
+Vault = VaultLib
+"""Encrypts and decrypts files. The filters ``vault`` and ``unvault`` need the password, which plugins are not given."""
+
+
+def run_vault(loader: DataLoader) -> Vault | None:
+    """Return the vault with the passwords of this run."""
+    return getattr(loader, "_vault", None)
+
+
+def is_vault_data(data: str | bytes) -> bool:
+    """Return whether the content of a file is encrypted by Ansible Vault."""
+    return bool(is_encrypted(data))
+
+
+# --- Files on a host ---
+
+
+class RemoteFiles:
+    """Copies files to and from a host with the methods that Ansible's own actions ``copy`` and ``fetch`` use.
+
+    An action plugin has no documented way to do so, and a module's options cannot hold a database.
+    """
+
+    def __init__(self, action: t.Any) -> None:
+        self._action = action
+
+    @contextlib.contextmanager
+    def temporary_directory(self) -> t.Iterator[str]:
+        """Create a directory, and remove it afterwards even if ``ANSIBLE_KEEP_REMOTE_FILES`` is set.
+
+        The directory is separate from the one that Ansible manages for modules.
+        """
+        shell = self._action._connection._shell
+        for_modules = shell.tmpdir
+        directory: str = self._action._make_tmp_path()
+        shell.tmpdir = for_modules
+        try:
+            yield directory
+        finally:
+            self.run(f"rm -rf {shlex.quote(directory)}")
+
+    def run(self, command: str) -> str:
+        """Run a shell command as the connecting user, and return its standard output."""
+        return str(self._action._low_level_execute_command(command, sudoable=False)["stdout"])
+
+    def upload(self, path: str, directory: str) -> str:
+        """Copy a file of the controller into a directory on the host, and return its path there."""
+        return str(self._action._transfer_file(path, os.path.join(directory, os.path.basename(path))))
+
+    def download(self, remote_path: str, path: str) -> None:
+        """Copy a file of the host to the controller."""
+        self._action._connection.fetch_file(remote_path, path)
+
+    def let_module_read(self, paths: t.Sequence[str]) -> None:
+        """Make files readable for an unprivileged ``become_user``."""
+        self._action._fixup_perms2(list(paths), execute=False)
+
+    def let_module_write(self, directory: str) -> None:
+        """Make a directory writable for an unprivileged ``become_user``, after ``let_module_read``."""
+        if self._action._is_become_unprivileged():  # without ACLs, that user already owns the directory
+            self._action._remote_set_user_facl([directory], self._action.get_become_option("become_user"), "rwx")

@@ -1,0 +1,134 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import io
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import drain
+from ansible_collections.quorum.etcd.plugins.module_utils._host_tool.member import (
+    Outcome,
+    change_state,
+    read_connection,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import away
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+class Machine:
+    """Has the instances ``etcd`` and ``second``, and notes what happens to their members and what systemd is asked."""
+
+    def __init__(self, root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+        self.root = root
+        self.needed = ""
+        self.interrupted = ""
+        monkeypatch.setattr(away, "LINK", str(root / "etcd-away"))
+        monkeypatch.setattr(drain, "change_state", self._change_state)
+        monkeypatch.setenv("PATH", f"{root}:{os.environ['PATH']}")
+        (root / "systemctl").write_text(
+            f"#!/bin/sh\necho $* >>{root}/calls\n[ ! -e {root}/locked ] || exit 1\n[ ! -e {root}/states ] || "
+            f"{{ cat {root}/states; rm {root}/states; }}\n"
+        )
+        (root / "systemctl").chmod(0o755)
+        for service in ("etcd", "second"):
+            (root / service).mkdir()
+            (root / service / away.OPTIONS).write_text("{}")
+            (root / away.name_of(service)).symlink_to(root / service / away.COMMAND)
+
+    def _change_state(self, config_dir: str, state: str, wait_seconds: float) -> Outcome:
+        service = os.path.basename(config_dir)
+        with (self.root / "calls").open("a") as calls:
+            calls.write(f"{service} {state}\n")
+        if (service, state) == (self.interrupted, "away"):
+            raise KeyboardInterrupt
+        if (service, state) == (self.needed, "away"):
+            return Outcome(error="etcd1 is down.", temporary=True)
+        return Outcome(("done",))
+
+    def call(self, *words: str, service: str = "etcd", name: str = "etcd-away") -> tuple[int, list[str]]:
+        (self.root / "calls").write_text("")
+        status = drain.main(str(self.root / service), ["--called-as", name, *words])
+        return status, (self.root / "calls").read_text().splitlines()
+
+
+@pytest.fixture
+def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
+    return Machine(tmp_path, monkeypatch)
+
+
+def test_all_members_of_a_machine_stop_or_none(machine: Machine, capfd: pytest.CaptureFixture[str]) -> None:
+    assert machine.call() == (0, ["etcd away", "second away"])
+    assert machine.call("--back") == (0, ["etcd back", "second back"])
+    assert machine.call(name="link-of-a-user", service="second") == (0, ["etcd away", "second away"])
+    machine.needed = "second"
+    capfd.readouterr()
+    assert machine.call() == (75, ["etcd away", "second away", "etcd back"])
+    assert capfd.readouterr().err == "etcd1 is down.\n"
+
+
+def test_a_unit_stops_only_its_member_and_after_the_earlier_units(machine: Machine) -> None:
+    (machine.root / "states").write_text("deactivating\n")
+    assert machine.call(name="away", service="second") == (0, ["is-active etcd", "is-active etcd", "second away"])
+    assert machine.call(name="away") == (0, ["etcd away"])
+
+
+def test_the_members_run_again_if_the_reboot_is_refused(machine: Machine) -> None:
+    """systemd refuses it while apt installs updates."""
+    assert machine.call("--reboot") == (0, ["etcd away", "second away", "reboot"])
+    (machine.root / "locked").touch()
+    assert machine.call("--reboot") == (1, ["etcd away", "second away", "reboot", "etcd back", "second back"])
+    machine.needed = "second"
+    assert machine.call("--reboot") == (75, ["etcd away", "second away", "etcd back"])
+
+
+def test_the_members_run_again_after_an_interruption(machine: Machine) -> None:
+    machine.interrupted = "second"
+    assert machine.call() == (130, ["etcd away", "second away", "etcd back", "second back"])
+
+
+@pytest.mark.parametrize("seconds", ["-1", "nan", "inf"])
+def test_an_invalid_wait_stops_nothing(machine: Machine, seconds: str) -> None:
+    with pytest.raises(SystemExit, match="1"):
+        machine.call(f"--wait={seconds}")
+    assert (machine.root / "calls").read_text() == ""
+
+
+def test_only_the_command_of_the_previous_release_gets_an_answer(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    request = json.dumps({"ANSIBLE_MODULE_ARGS": {"state": "away", "gate_timeout": 60}})
+    monkeypatch.setattr("sys.stdin", io.StringIO(f"{{}}\n{request}"))
+    assert machine.call("--module", "server", name="away") == (0, ["etcd away"])
+    assert json.loads(capsys.readouterr().out)["actions"] == ["done"]
+    monkeypatch.setattr("sys.stdin", io.StringIO(f'{{"server.py": 7}}\n{request}'))
+    assert machine.call("--module", "server", name="away") == (76, [])
+    assert capsys.readouterr().out == ""
+
+
+def test_damaged_options_are_an_error_of_that_instance_only(tmp_path: Path) -> None:
+    (tmp_path / away.OPTIONS).write_text("{")
+    assert "JSONDecodeError" in change_state(str(tmp_path), "away", 1).error
+
+
+def test_the_login_is_the_callers_or_that_of_the_scheduled_backups(tmp_path: Path) -> None:
+    def login(**environment: str) -> tuple[str | None, str | None]:
+        connection = read_connection(str(tmp_path), environment)
+        return connection.user, connection.password
+
+    assert login() == (None, None)
+    (tmp_path / "backup.env").write_text("ETCDCTL_PASSWORD=stored\nETCDCTL_USER=root\n")
+    assert login() == ("root", "stored")
+    assert login(ETCDCTL_USER="ann", ETCDCTL_PASSWORD="typed") == ("ann", "typed")
+    assert login(ETCDCTL_USER="ann:a:b") == ("ann", "a:b")
+    tried(
+        "module_utils/_host_tool/member.py",
+        "Set ETCDCTL_PASSWORD.",
+        lambda: login(ETCDCTL_USER="ann"),
+        lambda: login(ETCDCTL_USER="ann", ETCDCTL_PASSWORD="typed"),
+    )

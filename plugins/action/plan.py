@@ -20,7 +20,7 @@ from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._host_plan import tasks_of
 from ..plugin_utils._hosts import OBSERVED, PlayHost, known_hosts, play_hosts
-from ..plugin_utils._inventory_dir import inventory_sources, keep_out
+from ..plugin_utils._inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, keep_out
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.refusals import refusal_headline
 from ..plugin_utils._task_variables import refuse_free, spec_of, variables_in
@@ -64,6 +64,9 @@ class ActionModule(Action):
             waiting = {host: former["hosts"].get(host, {}) for host in variables["ansible_play_batch"]}
             return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": former["client_urls"]}
         texts, warned = keep_out(directories_of(run.hosts), inventory_sources(variables), check_mode=run.check_mode)
+        for directory, variable in directories_of(run.hosts).items():
+            if variable == "etcd_backup_fetch_dir" and not run.check_mode:
+                ignore_earlier_snapshots_in_git(directory)
         parts, client_urls = strangers(run.hosts, variables), dict(former["client_urls"])
         for name, members in clusters.items():
             number = round_of(members, former["hosts"]) if arguments["again"] else 0

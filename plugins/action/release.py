@@ -10,11 +10,13 @@ import json
 import os
 
 from ..module_utils._files import read_text
+from ..module_utils._url_passwords import without_password
 from ..module_utils._version import Version
 from ..plugin_utils._action import Result
-from ..plugin_utils._desired.parse import to_dict
+from ..plugin_utils._desired.parse import TYPES, to_dict
 from ..plugin_utils._transfer import CopyingAction
 
+_WITH_URLS = ("sources", "passwords_from")
 _CHECKSUMS = os.path.join(os.path.dirname(os.path.dirname(__file__)), "plugin_utils", "_checksums.json")
 
 
@@ -24,7 +26,18 @@ class ActionModule(CopyingAction):
     module = "release"
 
     def act(self, options: Result, variables: Result) -> Result:
-        return super().act(with_checksums(options), variables)
+        return super().act(with_checksums(with_separate_passwords(options)), variables)
+
+
+def with_separate_passwords(options: Result) -> Result:
+    """Return the options with the passwords of all URLs in ``passwords_from``, which Ansible does not log."""
+    try:
+        sources, known = (list(map(str, TYPES["list"](options.get(name) or []))) for name in _WITH_URLS)
+    except ValueError:
+        return options  # the module says what is wrong with them
+    with_passwords = [url for url in (*sources, *known) if without_password(url) != url]
+    masked = {"sources": list(map(without_password, sources))} if sources else {}
+    return {**options, **masked, "passwords_from": with_passwords}
 
 
 def with_checksums(options: Result) -> Result:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the module ``server_info`` with the checksum of the host tool."""
+"""Runs the module ``server_info``."""
 
 from __future__ import annotations
 
@@ -10,6 +10,6 @@ from ..plugin_utils._action import ModuleAction
 
 
 class ActionModule(ModuleAction):
-    """Runs the module of the same name."""
+    """Passes the options on, and filters the result."""
 
     module = "server_info"

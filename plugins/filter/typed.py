@@ -49,15 +49,16 @@ _value:
 
 import typing as t
 
-from ..plugin_utils._compat import FilterFailed
-from ..plugin_utils._desired.parse import TYPES
-
 
 def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its option
     """See the documentation above.
 
     :raises FilterFailed: the value cannot be converted. The message does not contain it, as it may be vaulted.
     """
+    # Imported late: Ansible turns an error at import, such as that for an old ansible-core, into a missing filter.
+    from ..plugin_utils._compat import FilterFailed
+    from ..plugin_utils._desired.parse import TYPES
+
     if type not in TYPES:
         raise FilterFailed(f"{type!r} is not a type that a value can get. Use {' or '.join(TYPES)}.")
     try:

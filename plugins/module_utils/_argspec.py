@@ -18,6 +18,7 @@ from ._client.transport import Connection
 from ._errors import InvalidInput, QuorumError
 from ._model import fill
 from ._secret_options import hide_secret_options
+from ._table import without_control_characters
 
 Result = t.Dict[str, t.Any]
 
@@ -48,7 +49,7 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     except errors as error:
         module.fail_json(msg=str(error), remedy="", **hide_secret_options(module))
     for warning in result.pop("warnings", ()):
-        module.warn(warning)
+        module.warn(without_control_characters(warning))
     if not module._diff:
         result.pop("diff", None)
     module.exit_json(**result, **hide_secret_options(module))

@@ -27,10 +27,10 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
     shown = _replace_secrets(module.argument_spec, module.params, secrets)
     passwords, mixed, masked = set(), set(), set()
     for name, secret in secrets:
-        values = set(map(str, secret.values())) if isinstance(secret, dict) else {str(secret)}
+        values = set(map(str, _values_in(secret)))
         if name in _MIXED_OPTIONS:
             mixed |= values
-        elif isinstance(secret, dict):
+        elif isinstance(secret, (dict, list)):
             masked |= values
         else:
             passwords |= values
@@ -38,6 +38,12 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
     short = {password for password in passwords if len(password) < _DISTINCT_PASSWORD_LENGTH}
     unmask_in_output(module, (short | mixed) - masked - (passwords - short))
     return {"invocation": {"module_args": shown}} if secrets else {}
+
+
+def _values_in(secret: t.Any) -> t.Iterable[t.Any]:
+    if isinstance(secret, dict):
+        return secret.values()
+    return secret if isinstance(secret, list) else [secret]
 
 
 def _replace_secrets(

@@ -13,6 +13,7 @@ import typing as t
 import unicodedata
 
 _TEMPLATE = re.compile(r"\{[{%#]")
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # neither shells nor Ansible change it
 
 
@@ -32,6 +33,14 @@ def printable(text: str) -> str:
         character if character == "\n" or character.isprintable() else character.encode("unicode_escape").decode()
         for character in text
     )
+
+
+def without_control_characters(text: str) -> str:
+    """Escape only the characters that control a terminal. Unlike ``printable``, keep tabs and all other Unicode."""
+    # A string without any is returned as it is, with the marks that ansible-core has put on it.
+    if not _CONTROL.search(text):
+        return text
+    return _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
 def quoted(text: str) -> str:

@@ -55,6 +55,14 @@ options:
     default:
       - https://github.com/etcd-io/etcd/releases/download
       - https://storage.googleapis.com/etcd
+  passwords_from:
+    description:
+      - URLs with the passwords for those O(sources) that have V(********) as their password.
+      - The action plugin moves passwords from O(sources) to this option, so that they are not logged. Tasks need not
+        set it.
+    type: list
+    elements: str
+    version_added: 1.1.0
   checksums:
     description:
       - The sha256 of archives, by version and architecture.
@@ -205,6 +213,7 @@ from ..module_utils._install.download import UrlFetcher
 from ..module_utils._install.go_build import GoBuilder
 from ..module_utils._install.release import InstallResult, Release, ensure, how_far
 from ..module_utils._install.sources import NOT_CACHED
+from ..module_utils._url_passwords import with_password
 
 
 def argument_spec() -> ArgumentSpec:
@@ -213,6 +222,7 @@ def argument_spec() -> ArgumentSpec:
         "version": {"type": "str", "required": True},
         "dest": {"type": "path", "required": True},
         "sources": {"type": "list", "elements": "str", "default": list(UPSTREAM)},
+        "passwords_from": {"type": "list", "elements": "str", "no_log": True},
         "checksums": {"type": "dict"},
         "arch": {"type": "str"},
         "timeout": {"type": "float", "default": 10},
@@ -256,7 +266,8 @@ def _failures(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    params = module.params
+    known_urls = module.params["passwords_from"] or ()
+    params = {**module.params, "sources": [with_password(url, known_urls) for url in module.params["sources"]]}
     mask(module, passwords([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
     run = functools.partial(module.run_command, handle_exceptions=False)
     machine, cache = os.uname().machine, params["cache"] or ""

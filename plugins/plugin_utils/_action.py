@@ -17,7 +17,9 @@ from ..module_utils._errors import InvalidInput, QuorumError
 from ..module_utils._files import read_text
 from ._compat import CORE
 from ._host_tool import build_archive, tool_checksum
+from ._injected_facts import refuse_injected_facts
 from ._output import show
+from ._results import escape_control_characters, filter_result
 
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # before, messages of several lines are JSON in one line
@@ -38,23 +40,27 @@ class Action(ActionBase):
         """Validate the options, and return the result of ``act``."""
         super().run(tmp, task_vars)
         try:
+            refuse_injected_facts(self._task, task_vars or {})
             result = self.act(self._options(), task_vars or {})
         except QuorumError as error:
             result = {"failed": True, "msg": str(error), **error.details}
+        # The controller's own messages contain values from hosts, too.
+        result.update({key: escape_control_characters(result[key]) for key in ("msg", "warnings") if key in result})
         text = str(result.get("msg", ""))
         if result.get("failed") and "\n" in text and not _PRINTS_LINES:
             show(text)
         return result
 
     def call(self, module: str, options: Result, variables: Result) -> Result:
-        """The result of a module of this collection.
+        """Run a module of this collection, and return the documented part of its result.
 
         :raises InvalidInput: the host's Python cannot read the module.
         """
         options = {**options, **host_tool_options(module, options)}
-        result: Result = self._execute_module(
+        answer = self._execute_module(
             f"quorum.etcd.{module}", options, task_vars=variables, **self._execution_options()
         )
+        result = filter_result(module, answer)
         printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a terminal joins them
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
@@ -81,7 +87,7 @@ class Action(ActionBase):
 
 
 class ModuleAction(Action):
-    """Runs ``module`` with the options of the task, as Ansible does for a module without an action plugin."""
+    """Runs ``module`` with the options of the task, as Ansible would, and filters its result."""
 
     module: str
     _supports_async = True

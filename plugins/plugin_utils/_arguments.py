@@ -21,6 +21,7 @@ from ._compat import as_data, connection_variable_names, with_facts
 from ._desired.parse import TYPES
 from ._desired.proxy import proxy_errors
 from ._desired.settings_table import NEWEST
+from ._results import filter_facts
 from ._task_variables import TaskVariables, templates_behind
 
 VERSION = "etcd_version"
@@ -54,10 +55,10 @@ class ValidatingAction(Action):
             spec = yaml_load(file)["argument_specs"]["main"]["options"]
         result: dict[str, t.Any] = {"changed": False}
         if lacks_facts(spec, variables):
-            gathered: dict[str, t.Any] = self._execute_module("ansible.legacy.setup", {}, task_vars=variables)
+            gathered = filter_facts(self._execute_module("ansible.legacy.setup", {}, task_vars=variables))
             if gathered.get("failed"):
                 return gathered, own
-            facts = result["ansible_facts"] = as_data(gathered["ansible_facts"])
+            facts = result["ansible_facts"] = as_data(gathered.get("ansible_facts", {}))
             own = self.variables_of(with_facts(variables, facts))
         values: dict[str, t.Any] = {}
         unclear: list[AnsibleError] = []

@@ -25,7 +25,7 @@ from ansible.plugins.callback.default import CallbackModule
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__
 from ansible.utils.vars import load_extra_vars
-from ansible.vars.clean import namespace_facts
+from ansible.vars.clean import clean_facts, namespace_facts
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
@@ -115,9 +115,14 @@ def is_extra_variable(loader: DataLoader, name: str) -> bool:
     return name in load_extra_vars(loader)
 
 
+def is_set_by_task(task: t.Any, host: str, name: str) -> bool:
+    """Return whether ``set_fact`` or ``register`` has set a variable in this run, and not a module's facts."""
+    return name in task.get_variable_manager()._nonpersistent_fact_cache.get(host, {})
+
+
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Add facts to the variables under both of their names, as Ansible does only after the task has ended."""
-    return {**variables, **facts, **namespace_facts(facts)}
+    """Add facts to the variables as Ansible does after the task: under both names, without connection variables."""
+    return {**variables, **clean_facts(facts), **namespace_facts(facts)}
 
 
 def connection_variable_names() -> frozenset[str]:

@@ -16,15 +16,19 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import glob
 import os
 import re
 import typing as t
 
-from ..module_utils._files import held
+from ..module_utils._files import held, read_text, remove_file, write_whole
 from ._compat import ansible_setting, is_ignored_in_inventory
 
 HIDDEN = ".etcd"
 
+# A file in the directory that is moved. Any user who can read a directory could lock the directory itself.
+_MOVE_LOCK = ".move.lock"
+_IGNORED_IN_GIT = ("*.db", "*.db.json", "*.db.ids", ".quorum.etcd-*")
 _FORMER = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)", re.DOTALL)
 
 
@@ -39,10 +43,35 @@ def existing(path: str) -> str:
 
 @contextlib.contextmanager
 def unmoved(path: str) -> t.Iterator[str]:
-    """The existing path, which no run moves meanwhile."""
-    inventory = _inventory_of(path)
-    with held(inventory) if os.path.isdir(inventory) else contextlib.nullcontext():
+    """Yield the existing path, which no run moves meanwhile. Only a directory with its former name can be moved."""
+    with contextlib.ExitStack() as stack:
+        if _inventory_of(path):
+            # Where a run cannot create the lock, there is no such directory, or the run cannot move it either.
+            with contextlib.suppress(OSError):
+                stack.enter_context(held(os.path.join(_other(path), _MOVE_LOCK)))
         yield existing(path)
+
+
+def ignore_snapshots_in_git(directory: str) -> None:
+    """Keep git from adding the snapshots in a directory. The file ``cluster.json`` beside them is to be committed.
+
+    :raises OSError: ``.gitignore`` cannot be written.
+    """
+    path = os.path.join(directory, ".gitignore")
+    lines = read_text(path).splitlines()
+    missing = [pattern for pattern in _IGNORED_IN_GIT if pattern not in lines]
+    if missing:
+        write_whole(path, "".join(f"{line}\n" for line in (*lines, *missing)), 0o644)
+
+
+def ignore_earlier_snapshots_in_git(directory: str) -> None:
+    """Do the same for snapshots that an earlier release has copied, also for other clusters of the same name."""
+    pattern = glob.escape(existing(directory))
+    for snapshot_directory in {
+        os.path.dirname(path) for end in ("", "-*") for path in glob.glob(f"{pattern}{end}/*.db")
+    }:
+        with contextlib.suppress(OSError):  # the project may be read-only, as in AWX
+            ignore_snapshots_in_git(snapshot_directory)
 
 
 def shared(paths: t.Sequence[str]) -> str:
@@ -99,13 +128,16 @@ def _move(former: str, path: str) -> bool:
     :raises OSError: it cannot be moved, or is a symbolic link to what others may use, too.
     """
     parent = os.path.dirname(former)
-    with held(_inventory_of(path)):
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(FileNotFoundError):  # another run has moved it
+            stack.enter_context(held(os.path.join(former, _MOVE_LOCK)))
         moves = os.path.isdir(former)
         if moves:
             if os.path.islink(former) or os.path.islink(parent):
                 raise OSError(errno.ELOOP, "it is a symbolic link")
             os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
             os.rename(former, path)
+            remove_file(os.path.join(path, _MOVE_LOCK))
         with contextlib.suppress(OSError):  # Ansible cannot read an empty directory, either
             os.rmdir(parent)
     return moves

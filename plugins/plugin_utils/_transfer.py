@@ -24,18 +24,23 @@ import typing as t
 import urllib.parse
 
 from ..module_utils._duration import duration_text
-from ..module_utils._files import no_space, read_text, remove_file
-from ..module_utils._install.desired import SUMS
+from ..module_utils._errors import Refused
+from ..module_utils._files import no_space, read_text, remove_whole
+from ..module_utils._install.desired import SUMS, is_on_controller, top_of
 from ..module_utils._instance.process import below
 from ..module_utils._model import size_text
 from ..module_utils._snapshot.files import space_for
+from ..module_utils._version import Version
 from ._action import Action, Result
 from ._compat import RemoteFiles, ansible_setting
 from ._desired.parse import TYPES
+from ._inventory_dir import ignore_snapshots_in_git
 from ._leftovers import MARK, abandoned, abandoned_at, mark_of
 from ._output import show
 
 _REPORT = 30.0  # seconds after which a run shows how far something is
+_SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
+_ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
 
 
 class _PlacingAction(Action):
@@ -108,7 +113,7 @@ class TransferringAction(_PlacingAction):
                 if result.get("failed"):
                     result["msg"] = str(result.get("msg")).replace(all_options[option], path)
             for directory in (fetch or {}).values():
-                self._fetch([join(remote_directory, name) for name in result.get("copied", ())], directory)
+                self._fetch(remote_directory, result.get("copied", ()), directory)
             return result
 
     def _free(self, directory: str) -> float:
@@ -117,20 +122,33 @@ class TransferringAction(_PlacingAction):
         free = re.search(r"(\d+) +\d+% ", listing)
         return 1024.0 * int(free[1]) if free else math.inf
 
-    def _fetch(self, paths: t.Iterable[str], directory: str) -> None:
+    def _fetch(self, remote_directory: str, names: t.Sequence[str], directory: str) -> None:
+        """Copy a snapshot and its companion files to the controller. A complete earlier copy is never replaced.
+
+        :raises Refused: the host names a file that is not part of a snapshot.
+        """
+        for name in names:
+            if not _SNAPSHOT_FILE.fullmatch(str(name)):
+                raise Refused(f"The host offers the file {name!r}, which is not a snapshot. Nothing was copied.")
         os.makedirs(directory, mode=0o700, exist_ok=True)
+        ignore_snapshots_in_git(directory)
         for path in abandoned_at(os.path.join(glob.escape(directory), "")):
-            os.unlink(path)
-        partial = os.path.join(directory, mark_of(os.getpid()))
+            remove_whole(path)
+        descriptions = {name: os.path.join(directory, f"{name.rpartition('.db')[0]}.db.json") for name in names}
+        missing = [name for name in names if not os.path.exists(descriptions[name])]
+        # Connections create the file with a mode of their choice, and other users may be able to read the directory.
+        private = os.path.join(directory, mark_of(os.getpid()))
+        remove_whole(private)
+        os.mkdir(private, 0o700)
         try:
-            for path in paths:
-                target = os.path.join(directory, os.path.basename(path))
+            for name in missing:
+                partial, target = os.path.join(private, name), os.path.join(directory, name)
                 with _telling(functools.partial(os.path.getsize, partial), f"{target} is copied, {{}} so far"):
-                    self._remote.download(path, partial)
+                    self._remote.download(os.path.join(remote_directory, name), partial)
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)
         finally:
-            remove_file(partial)
+            remove_whole(private)
 
 
 class CopyingAction(_PlacingAction):
@@ -150,19 +168,21 @@ class CopyingAction(_PlacingAction):
                 wanted = result.pop("wanted", None)
                 if not wanted:
                     return result
-                del remaining[: 1 + [source.rstrip("/") for source in remaining].index(wanted["source"].rstrip("/"))]
-                path = _file_of(urllib.parse.unquote(urllib.parse.urlsplit(wanted["source"]).path), wanted["names"])
+                position = _position_of_wanted(wanted, remaining)
+                next_source, remaining = remaining[position].rstrip("/"), remaining[position + 1 :]
+                names = _archive_names(wanted, options)
+                path = _file_of(urllib.parse.unquote(urllib.parse.urlsplit(next_source).path), names)
                 if path and self._task.check_mode:
-                    return {"changed": True, "source": wanted["source"]}
+                    return {"changed": True, "source": next_source}
                 if path:
                     temporary = temporary or stack.enter_context(self._place())
-                    copy, source = self._copy(path, temporary), wanted["source"]
+                    copy, source = self._copy(path, temporary), next_source
                     options["sources"] = [copy, *remaining]
                 elif remaining:
                     options["sources"] = remaining
                 else:
-                    what = f"no {wanted['names'][0]}" if wanted["names"] else "no such file"
-                    return {"failed": True, "msg": f"The controller has {what}: {wanted['source']}."}
+                    what = f"no {names[0]}" if names else "no such file"
+                    return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
 
     def _call_long(self, options: Result, variables: Result) -> Result:
         """The result of the module. Until there is one, show how far it is."""
@@ -212,6 +232,28 @@ def _read_until(path: str) -> int:
         if os.path.realpath(place) == os.path.realpath(path)
     ]
     return max((int(info.split()[1]) for info in infos if info), default=0)
+
+
+def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
+    """Return which of the task's sources a host asks for.
+
+    :raises Refused: the host asks for something that the task has not offered from the controller.
+    """
+    asked = str(wanted.get("source") if isinstance(wanted, dict) else wanted).rstrip("/")
+    for position, source in enumerate(sources):
+        if is_on_controller(source) and source.rstrip("/") == asked:
+            return position
+    raise Refused("The host asks for a file of the controller that is not one of the sources. Nothing was sent.")
+
+
+def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the names that a release's archive may have in a directory. The host only says its architecture."""
+    architecture = _ARCHITECTURE.search(str(next(iter(wanted.get("names") or ()), "")))
+    version = Version.parse_or_none(str(options.get("version")))
+    if architecture is None or version is None:
+        return []
+    name = f"{top_of(version, architecture[1])}.tar.gz"
+    return [f"v{version}/{name}", name]
 
 
 def _file_of(path: str, names: t.Iterable[str]) -> str:

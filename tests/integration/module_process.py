@@ -22,6 +22,7 @@ import warnings
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins import modules as _modules
+from ansible_collections.quorum.etcd.plugins.plugin_utils._results import allowed_keys
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
 Around = t.Callable[[], t.ContextManager[object]]
@@ -44,6 +45,7 @@ class ModuleProcess:
     """A run of a module, in its process within the context ``around``. End it with ``result``, ``wait`` or ``kill``."""
 
     def __init__(self, module: str, options: t.Mapping[str, t.Any], around: Around = leaving_nothing_open) -> None:
+        self._module = module
         self._directory = tempfile.TemporaryDirectory(prefix="module-")
         arguments = (module, dict(options), around, dict(os.environ), self._directory.name)
         self._process = _processes.Process(target=_run, args=arguments)
@@ -84,6 +86,7 @@ class ModuleProcess:
         self.wait()
         assert self.output, self.errors
         result: dict[str, t.Any] = json.loads(self.output.splitlines()[-1])
+        assert result.keys() <= allowed_keys(self._module), "the controller drops keys that RETURN does not document"
         return result
 
 

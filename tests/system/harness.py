@@ -431,6 +431,7 @@ class Cluster:
         self.directory = directory
         self.collections = ROOT / ".cache"
         self.python = sys.executable
+        self.has_hostile_host = False
         self.ansible_settings: dict[str, str] = {}
         self.is_rolled_out = False
         self._runs = 0
@@ -493,6 +494,7 @@ class Cluster:
         """Run a playbook to its end, see ``start``. It must fail exactly where ``fails`` is true; ``None``: it may."""
         with self.start(playbook, *options, **variables) as started:
             run = started.wait()
+        assert "Ignored undocumented keys" not in run.output or self.has_hostile_host, "add the key to RETURN"
         if fails is not None:
             assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}, see its output"
         return run

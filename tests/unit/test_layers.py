@@ -24,6 +24,7 @@ LAYERS = (
     "module_utils/_duration",
     "module_utils/_finding",
     "module_utils/_address",
+    "module_utils/_url_passwords",
     "module_utils/_identity",
     "module_utils/_model",
     "module_utils/_image_name",
@@ -68,6 +69,8 @@ LAYERS = (
     "plugin_utils/_turn",
     "plugin_utils/_output",
     "plugin_utils/_host_tool",
+    "plugin_utils/_results",
+    "plugin_utils/_injected_facts",
     "plugin_utils/_action",
     "plugin_utils/_task_variables",
     "plugin_utils/_arguments",
@@ -95,7 +98,7 @@ ON_HOSTS = ("module_utils", "modules")
 
 # Nothing of these reads or changes the world; neither does what they import.
 PURE_LAYERS = (
-    *LAYERS[:10],
+    *LAYERS[:11],
     "plugin_utils/_desired",
     "plugin_utils/_dns_records",
     "plugin_utils/_planner",
@@ -311,6 +314,15 @@ def test_only_the_compatibility_modules_use_undocumented_parts_of_ansible() -> N
 )
 def test_undocumented_uses_are_found(source: str) -> None:
     assert len(find_undocumented_uses(source)) == 1
+
+
+def test_the_result_of_each_module_passes_the_filter() -> None:
+    """Without an action plugin, Ansible would take a module's answer as it is."""
+    assert [
+        path.name for path in (PLUGINS / "modules").glob("*.py") if not (PLUGINS / "action" / path.name).exists()
+    ] == []
+    callers = sorted(path.name for path in SOURCES if "._execute_module(" in path.read_text())
+    assert callers == ["_action.py", "_arguments.py"]
 
 
 def test_mitogen_recognizes_each_module() -> None:

@@ -13,6 +13,7 @@ import http.client
 import os
 import socket
 import stat
+import string
 import typing as t
 import urllib.error
 import urllib.parse
@@ -25,6 +26,8 @@ from .._errors import ReleaseError
 from .._waiting import within
 
 _CHUNK = 1 << 16
+_MAX_REDIRECTS = 10
+_REDIRECT_CODES = (301, 302, 303, 307, 308)
 _FAULTS = (OSError, ValueError, http.client.HTTPException, UrlsError)
 
 
@@ -91,12 +94,28 @@ class UrlFetcher:
         if parts.scheme == "file":
             return _open_file(urllib.parse.unquote(parts.path))
         # Name resolution has no timeout, and a name may have many addresses, so the whole needs one.
-        answer = within(
-            self._timeout,
-            lambda: open_url(url, timeout=self._timeout, headers=headers, decompress=False, http_agent="quorum.etcd"),
-        )
+        answer = within(self._timeout, lambda: self._follow_redirects(url, headers))
         length = answer.headers.get("Content-Length")
         return answer, int(length) if length and length.isdigit() else None
+
+    def _follow_redirects(self, url: str, headers: dict[str, str] | None) -> t.Any:
+        """Open a URL. ``open_url`` itself would follow a redirect from https to http."""
+        for _redirect in range(_MAX_REDIRECTS):
+            try:
+                return open_url(
+                    url,
+                    timeout=self._timeout,
+                    headers=headers,
+                    decompress=False,
+                    http_agent="quorum.etcd",
+                    follow_redirects="none",
+                )
+            except urllib.error.HTTPError as error:
+                if error.code not in _REDIRECT_CODES or not error.headers.get("Location"):
+                    raise
+                error.close()
+                url = redirect_target(url, error.headers["Location"])
+        raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
     def _failed(self, error: BaseException) -> ReleaseError:
         if isinstance(error, urllib.error.HTTPError):
@@ -110,6 +129,21 @@ class UrlFetcher:
         missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
         text = getattr(reason, "strerror", None) or str(reason) or type(error).__name__
         return ReleaseError(f"cannot be fetched ({text})", missing=missing)
+
+
+def redirect_target(url: str, location: str) -> str:
+    """Return the URL that a redirect leads to. It has the login of ``url`` only if it is on the same server.
+
+    :raises ReleaseError: the redirect leads from https to http, or to another kind of URL.
+    """
+    source = urllib.parse.urlsplit(url)
+    # Servers send spaces and other characters unquoted, and http.client decodes headers as Latin-1.
+    quoted = urllib.parse.quote(location, safe=string.punctuation, encoding="latin-1")
+    target = urllib.parse.urlsplit(urllib.parse.urljoin(url, quoted))
+    if target.scheme not in ("https", source.scheme):
+        raise ReleaseError(f"redirects from {source.scheme} to {target.scheme}, which is not followed")
+    is_same_server = target.netloc == source.netloc.rpartition("@")[2]
+    return target._replace(netloc=source.netloc).geturl() if is_same_server else target.geturl()
 
 
 def _open_file(path: str) -> tuple[t.BinaryIO, int]:

@@ -166,11 +166,13 @@ class SourceSearch:
             raise
         if not workdir:
             self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+            self._warn_if_not_pinned(source)
             return _Fetched()
         self._naming_file(name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_ARCHIVE_LIMIT))
         verify(archive, checksum)
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
+        self._warn_if_not_pinned(source)
         return _Fetched(unpacked, checksum)
 
     @staticmethod
@@ -193,8 +195,22 @@ class SourceSearch:
 
     def _expected_checksum(self, sums: str) -> str:
         """The expected sha256: from the options, else from the ``SHA256SUMS`` at that URL."""
-        known = self._desired.checksums.get(str(self._desired.version), {})
-        return known.get(self._desired.arch) or self._published_checksum(sums)
+        return self._pinned_checksum() or self._published_checksum(sums)
+
+    def _pinned_checksum(self) -> str:
+        return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
+
+    def _warn_if_not_pinned(self, source: str) -> None:
+        """Warn if the checksum comes from the same place as the archive, so that it only detects damage."""
+        if self._pinned_checksum():
+            return
+        risk = "Whoever controls that source can replace both files."
+        if source.startswith("http:"):
+            risk = "Both files came over unencrypted http, so anyone on the network path could have replaced them."
+        self._warnings.append(
+            f"{self._top}.tar.gz has no pinned checksum, and was only compared with the {SUMS} of its own source. "
+            f"{risk} Set its sha256 in etcd_release_checksums."
+        )
 
     def _published_checksum(self, sums: str) -> str:
         name = f"{self._top}.tar.gz"

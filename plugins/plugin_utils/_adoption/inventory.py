@@ -30,6 +30,8 @@ from .variables import Variables, defaults_of, own_member, variables_of
 # What other hosts never have in common with the only one.
 _IDENTITY = ("ansible_host", "etcd_name", "etcd_address")
 
+_BRACE = re.compile(r"[{}]")
+
 # Names of variables, with the value that each has on every host.
 Expressions = t.Mapping[str, t.Mapping[str, str]]
 
@@ -65,7 +67,8 @@ def _shared(name: str, values: t.Mapping[str, object], expressions: Expressions)
     # The URLs of a single member have its address, too: hosts that are added get their own.
     if all(value == first for value in values.values()) and (len(values) > 1 or not name.endswith("-urls")):
         return first
-    if not all(isinstance(value, str) for value in values.values()):
+    # A server's own braces must not end up in a template. Beside an inserted expression, even one brace could.
+    if not all(isinstance(value, str) and not _BRACE.search(value) for value in values.values()):
         return None
     for order in itertools.permutations(expressions.items()):
         texts = {_with_expressions(str(value), host, order) for host, value in values.items()}

@@ -10,8 +10,9 @@ import typing as t
 
 from ...module_utils._errors import InvalidInput
 from ...module_utils._model import ValidationError
+from ...module_utils._url_passwords import without_password
 from ...module_utils._users.changes import ACCESS, ROOT, parse_permissions
-from .parse import to_dict, to_list
+from .parse import TYPES, to_dict, to_list
 from .variables import MemberSpec
 
 _HIDDEN = "***"
@@ -23,6 +24,11 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
     """The value of a ``MemberSpec``'s field as results may have it. Unknown options of a user may be secrets, too."""
     if field.endswith("password"):
         return _HIDDEN if value else ""
+    if field == "release_sources":
+        try:
+            return [without_password(url) if isinstance(url, str) else url for url in TYPES["list"](value)]
+        except ValueError:
+            return value
     if field != "users":
         return value
     try:

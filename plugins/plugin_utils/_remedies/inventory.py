@@ -98,7 +98,7 @@ class Inventory:
         """
         directory = os.path.dirname(self._attempts_file)
         os.makedirs(directory, mode=0o700, exist_ok=True)
-        with held(directory):
+        with held(os.path.join(directory, "remedies.lock")):
             attempt = dataclasses.replace(attempt, inventory=os.path.basename(self.path))
             attempts = [*(other for other in self._all_attempts() if other.time != attempt.time), attempt]
             text = json.dumps([dataclasses.asdict(each) for each in attempts[-_KEPT_ATTEMPTS:]], indent=1)

@@ -19,6 +19,7 @@
     version: "{{ __proxy_version }}"
     dest: "{{ proxy_release_path }}"
     sources: "{{ proxy_release_sources | quorum.etcd.typed('list') }}"
+    passwords_from: "{{ __proxy_passwords_from | default([]) }}"
     checksums: "{{ proxy_release_checksums | quorum.etcd.typed('dict') }}"
     cache: "{{ proxy_release_cache | default(omit, true) }}"
   when:

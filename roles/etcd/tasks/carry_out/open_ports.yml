@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# ufw.yml or firewalld.yml
+# The host reports the name of its firewall, so the name must not become part of a path.
 - name: Open the ports in the firewall
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/{{ __etcd_plan.closed_ports.firewall }}.yml"
+  ansible.builtin.include_tasks: >-
+    {{ role_path }}/tasks/install/{{ 'ufw' if __etcd_plan.closed_ports.firewall == 'ufw' else 'firewalld' }}.yml
   when: __etcd_plan.closed_ports | length > 0

@@ -17,6 +17,7 @@
     proxy_version: "{{ __etcd_plan.desired.version }}"
     proxy_install: "{{ 'release' if __etcd_in_container else __etcd_plan.spec.install }}"
     proxy_release_sources: "{{ __etcd_plan.spec.release_sources }}"
+    __proxy_passwords_from: "{{ etcd_release_sources | quorum.etcd.typed('list') }}"
     proxy_release_checksums: "{{ __etcd_plan.spec.release_checksums }}"
     proxy_release_cache: "{{ __etcd_plan.spec.release_cache }}"
     proxy_release_path: >-

@@ -7,5 +7,6 @@
     version: "{{ __etcd_installed.version }}"
     dest: "{{ __etcd_installed.release }}"
     sources: "{{ __etcd_installed.sources | default(__etcd_plan.spec.release_sources) }}"
+    passwords_from: "{{ etcd_release_sources | quorum.etcd.typed('list') }}"
     checksums: "{{ __etcd_plan.spec.release_checksums }}"
     cache: "{{ __etcd_plan.spec.release_cache | default(omit, true) }}"

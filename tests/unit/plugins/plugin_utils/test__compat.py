@@ -31,6 +31,7 @@ PLAYBOOK = """
   strategy: linear
   vars: {of_play: play}
   tasks:
+    - ansible.builtin.set_fact: {cached: 1, cacheable: true}
     - ansible.builtin.include_tasks: included.yml
       tags: outer
 """
@@ -44,6 +45,7 @@ EXPECTED = {
     "task_variables": ["play", "two"],
     "inventory_variables": [True, True, False],
     "is_extra_variable": [True, False],
+    "is_set_by_task": [True, False],
     "with_facts": ["a.test", "a.test"],
     "connection_variable_names": [True, False],
     "enclosing_includes": [["outer"]],

@@ -17,6 +17,7 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 
+from ansible_collections.quorum.etcd.plugins.module_utils._files import held
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inventory_dir import existing, is_read, keep_out, shared
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
@@ -157,3 +158,11 @@ def test_hosts_without_an_inventory_belong_to_the_first_of_the_run(tmp_path: Pat
         for variable, name in VARIABLES.items():
             path = value_of("etcd", variable, inventory_dir=inventory_dir, ansible_inventory_sources=sources)
             assert path == (f"{directory}/.etcd/{name}/etcd" if directory else "")
+
+
+def test_a_lock_on_the_directory_of_the_inventory_blocks_nothing(tmp_path: Path) -> None:
+    """Any user who can read the directory can take such a lock."""
+    inventory = Inventory(tmp_path, former="pki")
+    with held(str(inventory.directory)):
+        assert inventory.keep_out(inventory.directory)[0]
+        Directory(inventory.paths["etcd_tls_dir"]).apply(Update("etcd", replace=True), NOW)

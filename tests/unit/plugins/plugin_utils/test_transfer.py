@@ -21,7 +21,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._leftovers import mark
 from ansible_collections.quorum.etcd.plugins.plugin_utils._transfer import CopyingAction, TransferringAction
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-NAMES = ("v1/etcd.tar.gz", "etcd.tar.gz")
+ARCHIVE = "etcd-v3.6.16-linux-amd64.tar.gz"
+NAMES = (f"v3.6.16/{ARCHIVE}", ARCHIVE)
 
 
 class Action(CopyingAction):
@@ -30,7 +31,9 @@ class Action(CopyingAction):
     module = "release"
 
     def __init__(self, host: Path, sources: t.Sequence[str], *, check_mode: bool = False) -> None:
-        self._task = t.cast("t.Any", types.SimpleNamespace(args={"sources": [*sources]}, check_mode=check_mode))
+        self._task = t.cast(
+            "t.Any", types.SimpleNamespace(args={"sources": [*sources], "version": "3.6.16"}, check_mode=check_mode)
+        )
         self._host = host
         self._connection: t.Any = types.SimpleNamespace(_shell=types.SimpleNamespace(tmpdir="modules"))
 
@@ -43,7 +46,7 @@ class Action(CopyingAction):
                 return {"failed": True, **OnController(source, NAMES).details}
             path = Path(source[len("file://") :])
             if path.is_file() and path.read_text() == "good":
-                return {"changed": True, "files": sorted(one.name for one in path.parent.iterdir())}
+                return {"changed": True, "binaries": sorted(one.name for one in path.parent.iterdir())}
         return {"failed": True, "msg": f"no source provided it: {arguments[1]['sources'][0]}"}
 
     def _make_tmp_path(self, _user: object = None) -> str:
@@ -64,28 +67,32 @@ class Action(CopyingAction):
 @pytest.fixture
 def mirror(tmp_path: Path) -> Path:
     """A directory on the controller with a mirror, a single archive and a damaged one."""
-    for name, text in {"mirror/v1/etcd.tar.gz": "good", "flat/etcd.tar.gz": "good", "bad/etcd.tar.gz": "bad"}.items():
+    for name, text in {
+        "mirror/v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz": "good",
+        "flat/etcd-v3.6.16-linux-amd64.tar.gz": "good",
+        "bad/etcd-v3.6.16-linux-amd64.tar.gz": "bad",
+    }.items():
         path = tmp_path / name
         path.parent.mkdir(parents=True)
         path.write_text(text)
-    (tmp_path / "mirror" / "v1" / "SHA256SUMS").write_text("sums")
+    (tmp_path / "mirror" / "v3.6.16" / "SHA256SUMS").write_text("sums")
     return tmp_path
 
 
 @pytest.mark.parametrize(
     ("sources", "files"),
     [
-        (["mirror"], ["SHA256SUMS", "etcd.tar.gz"]),
-        (["file:///nowhere", "flat/"], ["etcd.tar.gz"]),
-        (["flat/etcd.tar.gz"], ["etcd.tar.gz"]),
-        (["none", "bad", "flat"], ["etcd.tar.gz"]),
+        (["mirror"], ["SHA256SUMS", "etcd-v3.6.16-linux-amd64.tar.gz"]),
+        (["file:///nowhere", "flat/"], ["etcd-v3.6.16-linux-amd64.tar.gz"]),
+        (["flat/etcd-v3.6.16-linux-amd64.tar.gz"], ["etcd-v3.6.16-linux-amd64.tar.gz"]),
+        (["none", "bad", "flat"], ["etcd-v3.6.16-linux-amd64.tar.gz"]),
     ],
 )
 def test_the_first_good_archive_is_copied(mirror: Path, sources: list[str], files: list[str]) -> None:
     urls = [source if ":" in source else f"controller://{mirror}/{source}" for source in sources]
     host = mirror / "host"
     action = Action(host, urls)
-    assert action.run() == {"changed": True, "files": sorted([mark_of(os.getpid()), *files])}
+    assert action.run() == {"changed": True, "binaries": sorted([mark_of(os.getpid()), *files])}
     assert action._connection._shell.tmpdir == "modules", "Ansible removes it"
     assert action.readable == sorted([*files, "host"]), "also for an unprivileged become_user"
     assert not host.exists(), "nothing is left on the host"
@@ -98,7 +105,7 @@ def test_an_archive_that_the_controller_does_not_have(mirror: Path, check_mode: 
     result = Action(mirror / "host", [f"controller://{mirror}/none"], check_mode=check_mode).run()
     assert result == {
         "failed": True,
-        "msg": f"The controller has no v1/etcd.tar.gz: controller://{mirror}/none.",
+        "msg": f"The controller has no v3.6.16/etcd-v3.6.16-linux-amd64.tar.gz: controller://{mirror}/none.",
     }
 
 
@@ -115,7 +122,7 @@ def test_an_error_names_the_file_on_the_controller(mirror: Path) -> None:
         def _is_become_unprivileged(self) -> bool:
             return False
 
-    local = str(mirror / "flat" / "etcd.tar.gz")
+    local = str(mirror / "flat" / "etcd-v3.6.16-linux-amd64.tar.gz")
     result = Restore(mirror / "host", [])._execute_with_files("restore", {}, {}, upload={"snapshot": local})
     assert result["msg"] == f"{local} is damaged."
 
@@ -154,7 +161,7 @@ def test_what_killed_runs_have_left_is_removed(tmp_path: Path, monkeypatch: pyte
     action._execute_with_files("snapshot", {}, {}, fetch={"fetch": str(backups)})
     running = os.getppid()
     assert sorted(one.name for one in remote.iterdir()) == sorted([f"{running}", "others"])
-    assert sorted(one.name for one in backups.iterdir()) == [mark_of(running), "new.db"]
+    assert sorted(one.name for one in backups.iterdir()) == [".gitignore", mark_of(running), "new.db"]
     assert [one.parent.name for one in local.glob("*/restore-*")] == [f"{running}"]
 
 

@@ -12,9 +12,10 @@ import typing as t
 from pathlib import Path
 
 import pytest
+from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, ReleaseError
-from ansible_collections.quorum.etcd.plugins.module_utils._install.download import UrlFetcher
+from ansible_collections.quorum.etcd.plugins.module_utils._install.download import UrlFetcher, redirect_target
 
 PATIENCE = 0.4
 # Far less than what would pass if the time-out counted per address, per read or not at all.
@@ -184,3 +185,39 @@ def test_files(tmp_path: Path) -> None:
 def test_invalid_timeout(timeout: float) -> None:
     with pytest.raises(InvalidInput, match="must be greater than 0"):
         UrlFetcher(timeout)
+
+
+def redirects_to(location: str) -> t.Callable[[socket.socket, threading.Event], None]:
+    return sends(f"HTTP/1.1 302 Found\r\nLocation: {location}\r\nConnection: close\r\n\r\n".encode())
+
+
+def test_redirects_are_followed_up_to_a_limit() -> None:
+    with server(sends(OK, b"\r\nbody")) as target, server(redirects_to(target)) as url:
+        assert UrlFetcher(SOON).read(url, limit=100) == b"body"
+    with server(redirects_to("/again")) as url, pytest.raises(ReleaseError, match="redirects more than"):
+        UrlFetcher(SOON).read(url, limit=100)
+
+
+def test_a_redirect_from_https_to_http_is_not_followed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The first server is reached without TLS here, although its URL says https."""
+    asked: list[str] = []
+
+    def without_tls(url: str, **options: t.Any) -> t.Any:
+        asked.append(url)
+        return open_url(url.replace("https:", "http:"), **options)
+
+    monkeypatch.setattr(f"{UrlFetcher.__module__}.open_url", without_tls)
+    with server(sends(OK, b"\r\nbody")) as target, server(redirects_to(target)) as url:
+        secure_url = url.replace("http:", "https:")
+        with pytest.raises(ReleaseError, match="redirects from https to http"):
+            UrlFetcher(SOON).read(secure_url, limit=100)
+    assert asked == [secure_url]
+
+
+def test_a_redirect_keeps_the_login_only_on_the_same_server() -> None:
+    url = "https://ann:secret@a.test/v1/file"
+    assert redirect_target(url, "../a b") == "https://ann:secret@a.test/a%20b"
+    assert redirect_target(url, "https://a.test/b") == "https://ann:secret@a.test/b"
+    assert redirect_target(url, "https://b.test/b") == "https://b.test/b"
+    with pytest.raises(ReleaseError, match="to file"):
+        redirect_target("http://a.test", "file:///etc/shadow")

@@ -445,8 +445,19 @@ def test_unwritable_cache_is_a_warning(place: Place) -> None:
     place.cache.write_text("a file")
     outcome = place.ensure(FakeFetcher(mirror(archive())), cache=str(place.cache))
     assert outcome.changed
-    assert len(outcome.warnings) == 1
     assert f"could not be cached in {place.cache}" in outcome.warnings[0]
+
+
+@pytest.mark.parametrize("check_mode", [True, False])
+@pytest.mark.parametrize(("scheme", "risk"), [("https", "controls that source"), ("http", "unencrypted http")])
+def test_a_release_without_a_pinned_checksum_is_a_warning(
+    place: Place, scheme: str, risk: str, check_mode: bool
+) -> None:
+    source = f"{scheme}://mirror.test"
+    fetcher = FakeFetcher(mirror(archive(), base=source))
+    (warning,) = place.ensure(fetcher, sources=[source], check_mode=check_mode).warnings
+    assert "has no pinned checksum" in warning
+    assert risk in warning
 
 
 def test_build_is_cached(place: Place) -> None:

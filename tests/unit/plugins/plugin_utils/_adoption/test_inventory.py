@@ -154,6 +154,14 @@ def test_secrets_are_named() -> None:
     assert yaml.safe_load(text)["etcd"]["vars"] == {"ansible_user": "admin", "etcd_auth_user": "operator"}
 
 
+@pytest.mark.parametrize("braces", ["{{6*7}}", "{% if 1 %}", "{#", "{"])
+def test_braces_beside_the_name_of_a_host_are_no_template(braces: str) -> None:
+    odd = Tool(lambda name, address: {**plain(name, address), "log-outputs": f"/var/log/{braces}{name}.log"})
+    text = inventory_text(describe(clusters_of(cluster(odd, *HOSTS)), {}))
+    assert text.count("log-outputs: ") == len(HOSTS), "each host has its own value"
+    assert text.count("log-outputs: !unsafe ") == (0 if braces == "{" else len(HOSTS))
+
+
 def test_braces_of_a_server_are_no_template() -> None:
     odd = Tool(lambda name, address: {**plain(name, address), "log-outputs": "/var/log/{{ x }}.log"})
     text = inventory_text(describe(clusters_of(cluster(odd, *HOSTS)), {}))

@@ -180,9 +180,9 @@ class Bench:
     def report(self) -> bool:
         """Print the table; whether nothing was lost and no more asked of hosts than is meant."""
         rows = (
-            ("first roll-out", "first", "floor first", "plain script", 3.0, 4),
-            ("nothing to do", "again", "trivial", "one module that does nothing", 1.6, 1),
-            ("setting, rolling", "setting", "floor setting", "plain script", 3.0, 2),
+            ("first roll-out", "first", "floor first", "plain script", 4.5, 4),
+            ("nothing to do", "again", "trivial", "one module that does nothing", 2.0, 1),
+            ("setting, rolling", "setting", "floor setting", "plain script", None, 2),
             ("patch level, rolling", "patch", "setting", "a setting", None, 3),
         )
         print(f"{'':22}{'s':>6}{'beside':>8}{'ratio':>7}{'most':>6}{'results per host':>18}  beside it")

@@ -52,12 +52,13 @@ def reconnect(
         environment["ETCD_DATA_DIR"], wal_path=environment.get("ETCD_WAL_DIR"), last_index=True
     ).peer_urls
     moved = {member_id: urls for member_id, urls in present.items() if set(listed.get(member_id, urls)) != set(urls)}
-    with contextlib.closing(Relay()) as relay, _server(programs, environment, owner, relay) as server:
+    first = distinct(listed, moved)
+    peers = [place_of(url) for members in (listed, present, first) for urls in members.values() for url in urls]
+    with contextlib.closing(Relay(peers)) as relay, _server(programs, environment, owner, relay) as server:
         deadline = time.monotonic() + limit  # however long it has read its data before
         former = places(listed, moved)
         relay.lead(former)
         _wait_for_quorum(server, former, deadline)
-        first = distinct(listed, moved)
         for identifier, urls in first.items():
             _move(server, clients, identifier, urls, deadline)
         if first != moved:

@@ -73,9 +73,14 @@ Places = t.Mapping[str, str]
 
 
 class Relay:
-    """Connections wait until ``lead`` was called."""
+    """Connections wait until ``lead`` was called.
 
-    def __init__(self) -> None:
+    Every local user can connect to the relay. So it only leads to ``peers``, the ``HOST:PORT`` of the members, and to
+    the addresses that are passed to ``lead``.
+    """
+
+    def __init__(self, peers: t.Iterable[str] = ()) -> None:
+        self._peers = frozenset(peers)
         self._places: Places = {}
         self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
         self._forwarding: list[_Server] = []
@@ -89,7 +94,7 @@ class Relay:
             server.end()
 
     def lead(self, places: Places) -> None:
-        """Lead from each former ``HOST:PORT`` to a present one, and to all others directly. Ends open connections.
+        """Lead from each former ``HOST:PORT`` to a present one, and to other peers directly. Ends open connections.
 
         :raises OSError: a former address on loopback is in use.
         """
@@ -105,6 +110,8 @@ class Relay:
             server.serve()
 
     def _place(self, former: str) -> str:
+        if former not in {*self._peers, *self._places, *self._places.values()}:
+            raise ConnectionRefusedError(f"{former} is not the address of a member")
         return self._places.get(former, former)
 
 

@@ -79,3 +79,16 @@ def test_a_former_port_on_loopback_is_served(member: str, relay: Relay) -> None:
         connection.close()
         with pytest.raises(ConnectionRefusedError):
             connection.request("POST", "/raft", b"entry")
+
+
+@pytest.mark.parametrize("is_tunnel", [False, True])
+@pytest.mark.parametrize("is_peer", [False, True])
+def test_only_the_addresses_of_members_are_reached(member: str, *, is_tunnel: bool, is_peer: bool) -> None:
+    with contextlib.closing(Relay([member]) if is_peer else Relay()) as relay:
+        relay.lead({})
+        connection = http.client.HTTPConnection(place_of(relay.url), timeout=5)
+        if is_tunnel:
+            connection.set_tunnel(member)
+        with contextlib.closing(connection), contextlib.nullcontext() if is_peer else pytest.raises(ConnectionError):
+            connection.request("POST", "/raft" if is_tunnel else f"http://{member}/raft", b"entry")
+            assert connection.getresponse().read() == b"/raft entry"

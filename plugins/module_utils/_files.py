@@ -11,6 +11,7 @@ import errno
 import fcntl
 import os
 import shutil
+import stat
 import tempfile
 import time
 import typing as t
@@ -33,10 +34,33 @@ _REMEDIES = {
 }
 
 
+def require_regular(descriptor: int, path: str) -> None:
+    """Verify that an open file is a regular file.
+
+    :raises OSError: it is a directory, a named pipe or a device, for example.
+    """
+    mode = os.fstat(descriptor).st_mode
+    if stat.S_ISDIR(mode):
+        raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
+    if not stat.S_ISREG(mode):
+        raise OSError(errno.EINVAL, "Not a regular file", path)
+
+
+def _open_regular(path: str, flags: int) -> int:
+    """Open a regular file. A named pipe or a device in its place could keep the reader waiting forever."""
+    descriptor = os.open(path, flags | os.O_NONBLOCK | os.O_NOCTTY)
+    try:
+        require_regular(descriptor, path)
+    except OSError:
+        os.close(descriptor)
+        raise
+    return descriptor
+
+
 def read_text(path: str) -> str:
     """The content of a file; empty if it is missing or unreadable."""
     try:
-        with open(path, encoding="utf-8", errors="replace") as stream:
+        with open(path, encoding="utf-8", errors="replace", opener=_open_regular) as stream:
             return stream.read()
     except OSError:
         return ""
@@ -47,7 +71,7 @@ def read_bytes(path: str) -> bytes:
 
     :raises OSError: it cannot be read.
     """
-    with open(path, "rb") as stream:
+    with open(path, "rb", opener=_open_regular) as stream:
         return stream.read()
 
 
@@ -164,7 +188,7 @@ def write_over(path: str, data: bytes) -> None:
 
 def sync(path: str) -> None:
     """Sync a file, or a directory, so that renames and removals in it survive a crash."""
-    descriptor = os.open(path, os.O_RDONLY)
+    descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOCTTY)
     try:
         os.fsync(descriptor)
     except OSError as error:

@@ -11,12 +11,12 @@ A proxy has no data and does not affect the quorum. It is restarted if its unit 
 from __future__ import annotations
 
 import hashlib
-import pathlib
 import re
 import shlex
 
 from ._address import host_of, is_loopback, meet, unreachable
 from ._errors import InvalidInput
+from ._files import read_bytes
 from ._instance import stateless as _stateless
 from ._instance.environment import parse_flags
 
@@ -76,7 +76,7 @@ def _credentials(world: _stateless.World, unit: str) -> bytes:
     for word in re.findall(r"(?m)^LoadCredential=[^:\n]+:(.+)$", unit):
         path = word.replace("%%", "%")
         try:
-            digests += hashlib.sha256(pathlib.Path(path).read_bytes()).digest()
+            digests += hashlib.sha256(read_bytes(path)).digest()
         except OSError as error:
             if not world.dry:
                 raise InvalidInput(

@@ -20,10 +20,12 @@ import typing as t
 from .._archive.growth import FORMER_API, is_whole_raft_snapshot
 from .._database.bolt import Database
 from .._errors import DataError
-from .._files import changing, names_in, read_bytes, remove_whole, sync, write_whole
+from .._files import changing, names_in, remove_whole, sync, write_whole
 from .._log_record import Fields, fields, message, number
 from .._model import ObservedData
+from .._pinned import open_pinned, pinned_directory, read_pinned
 from .._snapshot.files import RESTORED, restored
+from .owner import refuse_foreign_link
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
 
 # --- The members of a cluster as the data of one of them has them ---
@@ -46,7 +48,7 @@ def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
         if match:
             term, index = (int(part, 16) for part in match.groups())
             snapshot = os.path.join(directory, name)
-            if (term, index) in loadable_snapshots(wal, index) and is_whole_raft_snapshot(read_bytes(snapshot)):
+            if (term, index) in loadable_snapshots(wal, index) and is_whole_raft_snapshot(read_pinned(snapshot)):
                 return index, snapshot
     return 0, ""
 
@@ -56,7 +58,7 @@ def store_of(snapshot: str) -> Node:
 
     :raises DataError: it is not a valid snapshot.
     """
-    content = read_bytes(snapshot)
+    content = read_pinned(snapshot)
     try:
         inner = fields(t.cast("bytes", fields(content)[2]))
         root: Node = json.loads(t.cast("bytes", inner.get(1, b"{}")))["Root"]
@@ -103,7 +105,10 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
 
 def members_in(path: str) -> dict[str, dict[str, t.Any]]:
     """The members in a database by ID, as etcd describes them. ``path`` is that of the data."""
-    with contextlib.closing(Database(os.path.join(path, "member", "snap", "db"))) as database:
+    database_path = os.path.join(path, "member", "snap", "db")
+    with changing(database_path, "read", DataError):
+        os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
+    with contextlib.closing(Database(database_path)) as database:
         return {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
 
 
@@ -215,7 +220,7 @@ def observe(
 def is_held(path: str) -> bool:
     """Whether a process has the data open. etcd locks its database."""
     try:
-        with open(os.path.join(path, "member", "snap", "db"), "rb") as database:
+        with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
             fcntl.flock(database, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except OSError as error:
         return isinstance(error, BlockingIOError)
@@ -235,21 +240,30 @@ def move_aside(path: str, *, now: float) -> str | None:
     with changing(path, "moved aside", DataError):
         if not os.path.lexists(path) or (os.path.isdir(path) and not _content(path)):
             return None
+        refuse_foreign_link(path)
+        parent_path, name = os.path.split(path)
         if not os.path.islink(path) and not os.path.ismount(path):
             target = _unused(f"{path}{_ASIDE}{stamp}")
             try:
-                os.rename(path, target)
+                with pinned_directory(parent_path) as parent:
+                    os.rename(os.path.join(parent, name), os.path.join(parent, os.path.basename(target)))
             except OSError as error:
                 if error.errno not in {errno.EBUSY, errno.EXDEV}:
                     raise
             else:
                 return target
         target = _unused(os.path.join(path, f"{_ASIDE}{stamp}"))
-        names = _content(path)
-        os.mkdir(target, 0o700)
-        for name in names:
-            os.rename(os.path.join(path, name), os.path.join(target, name))
+        with pinned_directory(path) as directory:
+            names = _content(directory)
+            os.mkdir(os.path.join(directory, os.path.basename(target)), 0o700)
+        _move_entries(names, path, target)
     return target
+
+
+def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
+    with pinned_directory(source_path) as source, pinned_directory(target_path) as target:
+        for name in names:
+            os.rename(os.path.join(source, name), os.path.join(target, name))
 
 
 def beside(path: str) -> str:
@@ -271,14 +285,15 @@ def move_in(path: str) -> None:
     :raises DataError: it cannot be moved.
     """
     prepared = beside(path)
-    with changing(prepared, f"moved to {path}", DataError):
+    parent_path, name = os.path.split(path.rstrip("/"))
+    with changing(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
         if os.path.dirname(prepared) != path.rstrip("/"):
-            os.rename(prepared, path)
+            os.rename(os.path.join(parent, os.path.basename(prepared)), os.path.join(parent, name))
         else:
-            for name in names_in(prepared):
-                os.rename(os.path.join(prepared, name), os.path.join(path, name))
-            os.rmdir(prepared)
-        sync(os.path.dirname(path.rstrip("/")))
+            _move_entries(names_in(prepared), prepared, path)
+            with pinned_directory(path) as directory:
+                os.rmdir(os.path.join(directory, os.path.basename(prepared)))
+        sync(parent)
 
 
 def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None:
@@ -286,7 +301,9 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
 
     With the IDs that the cluster had before, it still knows its backups. ``more`` are further fields of ``Restored``.
     """
-    write_whole(os.path.join(path, RESTORED), "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)]), 0o600)
+    text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
+    with pinned_directory(path) as directory:
+        write_whole(os.path.join(directory, RESTORED), text, 0o600)
 
 
 def _former_ids(path: str, restored_at: int) -> tuple[str, ...]:
@@ -326,12 +343,16 @@ def delete(path: str) -> None:
     :raises DataError: it cannot be deleted.
     """
     path = path.rstrip("/") or "/"
-    doomed = [path]
-    if os.path.islink(path) or os.path.ismount(path):
-        doomed = [os.path.join(path, name) for name in _content(path)]
+    if not os.path.lexists(path):
+        return
     with changing(path, "deleted", DataError):
-        for entry in filter(os.path.lexists, doomed):
-            remove_whole(entry)
+        refuse_foreign_link(path)
+        keeps_directory = os.path.islink(path) or os.path.ismount(path)
+        if keeps_directory and not os.path.isdir(path):
+            return
+        with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:
+            for name in _content(directory) if keeps_directory else [os.path.basename(path)]:
+                remove_whole(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
 
 
 def _unused(path: str) -> str:

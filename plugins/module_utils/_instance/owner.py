@@ -17,6 +17,7 @@ import typing as t
 from .._errors import DataError, ServiceError
 from .._files import changing, write_whole
 from .._model import RunCommand
+from .._pinned import pinned_directory
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,40 +123,46 @@ def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
     return None
 
 
-def make_directory(path: str, owner: Owner) -> None:
+def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
     """Create a private directory, or correct its mode and owner; if the owner was wrong, also that of its content.
 
-    A parent that is created gets the same owner, as etcd creates a WAL directory beside its final path and renames it.
-
+    :param owns_parent: a parent that is created gets the same owner. Only the parent of a WAL directory needs this, as
+        etcd creates that directory next to its final path and renames it.
     :raises DataError: the operating system refuses, or the path is a link that root does not own.
     """
+    parent_path, name = os.path.split(os.path.normpath(path))
     with changing(path, "prepared", DataError):
-        parent = os.path.dirname(os.path.normpath(path))
-        if parent and not os.path.isdir(parent):
-            make_public(parent)  # as it may hold the directories of other instances
-            if not owner.unprivileged:
+        is_new_parent = bool(parent_path) and not os.path.isdir(parent_path)
+        with pinned_directory(parent_path, create=True) as parent:  # public, as other instances may share it
+            if is_new_parent and owns_parent and not owner.unprivileged and not os.listdir(parent):
                 os.chown(parent, *owner.ids())
-        with contextlib.suppress(FileExistsError):
-            os.mkdir(path, 0o700)
-        if not owner.unprivileged and os.path.islink(path) and os.lstat(path).st_uid != 0:
-            # its owner could make root chown any directory
-            raise DataError(
-                f"{path} is a link that root does not own.",
-                remedy="Replace it with a directory or a link owned by root.",
-            )
-        status = os.stat(path)
-        if stat.S_IMODE(status.st_mode) != 0o700:
-            os.chmod(path, 0o700)
-        if owner.unprivileged:
-            return
-        ids = owner.ids()
-        if _other_owner(path, ids) is None:
-            return
-        # from below, so that an interrupted run is detected
-        for folder, folders, files in os.walk(path, topdown=False):
-            for name in folders + files:
-                os.lchown(os.path.join(folder, name), *ids)
-        os.chown(path, *ids)
+            with contextlib.suppress(FileExistsError):
+                os.mkdir(os.path.join(parent, name), 0o700)
+        refuse_foreign_link(path)
+        with pinned_directory(path) as directory:
+            if stat.S_IMODE(os.stat(directory).st_mode) != 0o700:
+                os.chmod(directory, 0o700)
+            if not owner.unprivileged and _other_owner(directory, owner.ids()) is not None:
+                _chown_tree(directory, owner.ids())
+
+
+def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
+    """Change the owner from the bottom up, so that an interrupted run is detected. Never follow a link."""
+    for _path, folders, files, descriptor in os.fwalk(os.path.join(directory, "."), topdown=False):
+        for name in folders + files:
+            os.chown(name, *ids, dir_fd=descriptor, follow_symlinks=False)
+    os.chown(directory, *ids)
+
+
+def refuse_foreign_link(path: str) -> None:
+    """Verify that a data or WAL directory is not a link that a user other than root has created.
+
+    :raises DataError: it is such a link, which could lead to the data of another instance with the same user.
+    """
+    if os.geteuid() == 0 and os.path.islink(path) and os.lstat(path).st_uid != 0:
+        raise DataError(
+            f"{path} is a link that root does not own.", remedy="Replace it with a directory or a link owned by root."
+        )
 
 
 def make_public(path: str) -> None:

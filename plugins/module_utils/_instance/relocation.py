@@ -20,13 +20,24 @@ import stat
 import typing as t
 
 from .._errors import DataError
-from .._files import changing, existing_directory, names_in, read_text, remove_file, sync, unlinked, write_whole
+from .._files import (
+    changing,
+    existing_directory,
+    names_in,
+    read_text,
+    remove_file,
+    require_regular,
+    sync,
+    unlinked,
+    write_whole,
+)
 from .._model import DataMove, decode, encode, size_text
+from .._pinned import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._snapshot.files import RESTORED
 from .datadir import is_held, move_aside
 from .files import ADOPTED, PREVIOUS, Files
 from .mounts import is_below, missing_mounts, mounts
-from .owner import Owner, make_directory
+from .owner import Owner, make_directory, refuse_foreign_link
 from .wal import identity, last_entry, segments
 
 _MOVES = "moves.json"
@@ -134,7 +145,7 @@ def _has_database(data: str) -> bool:
 
 def _is_log_open(log: str) -> bool:
     """Whether a server writes to this log. etcd locks the last file."""
-    with open(segments(log)[-1], "rb") as last:
+    with open(segments(log)[-1], "rb", opener=open_pinned) as last:
         try:
             fcntl.lockf(last, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except (BlockingIOError, PermissionError):
@@ -247,17 +258,23 @@ def carry(
         with changing(os.path.join(previous, _MOVES), "written", DataError):
             write_whole(os.path.join(previous, _MOVES), json.dumps([encode(move) for move in found]), 0o644)
     for source, target in zip(before.all, after.all):
-        make_directory(target, owner)
+        make_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
         if source != target:
             with changing(target, "prepared", DataError):
-                shutil.copystat(source, target)  # with the SELinux context
+                _copy_attributes(source, target)
     for move in found:
         with changing(move.path, f"moved to {move.target}", DataError):
             _mirror(move.path, move.target, keep)
     marks = [os.path.join(places.data, RESTORED) for places in (before, after)]
     if before.data != after.data and os.path.exists(marks[0]):
-        with changing(marks[1], "written", DataError):
-            write_whole(marks[1], read_text(marks[0]), 0o600)
+        with changing(marks[1], "written", DataError), pinned_directory(after.data) as directory:
+            write_whole(os.path.join(directory, RESTORED), read_pinned(marks[0]), 0o600)
+
+
+def _copy_attributes(source_path: str, target_path: str) -> None:
+    """Copy the mode, times and SELinux context of a directory."""
+    with pinned_directory(source_path) as source, pinned_directory(target_path) as target:
+        shutil.copystat(source, target)
 
 
 def how_far(previous: str) -> str:
@@ -276,7 +293,7 @@ def locked(data_dir: str) -> t.Iterator[None]:
     :raises DataError: a process has the data open.
     """
     path = os.path.join(data_dir, _SNAPSHOTS, "db")
-    with changing(path, "locked", DataError), open(path, "rb") as database:
+    with changing(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
         try:
             fcntl.flock(database, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
@@ -286,6 +303,12 @@ def locked(data_dir: str) -> t.Iterator[None]:
 
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Let a directory have the same files, each a link, or a copy that was read again."""
+    with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
+        _mirror_pinned(pinned_source, pinned_target, keep)
+    sync(os.path.dirname(target))
+
+
+def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
     wanted, present = _files(source), _files(target)
     for name in _content(target):
         if name not in wanted:
@@ -300,7 +323,6 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
             _copy(os.path.join(source, name), partial, keep)
         os.replace(partial, os.path.join(target, name))
     sync(target)
-    sync(os.path.dirname(target))
 
 
 def _is_same(first: os.stat_result, second: os.stat_result) -> bool:
@@ -313,6 +335,7 @@ def _is_same(first: os.stat_result, second: os.stat_result) -> bool:
 def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Copy a file to the disk, and compare what the disk has then."""
     with open(source, "rb", opener=unlinked) as reader, open(target, "x+b", opener=unlinked) as writer:
+        require_regular(reader.fileno(), source)
         for block in iter(lambda: reader.read(_BLOCK), b""):
             writer.write(block)
             keep()
@@ -323,11 +346,12 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
         writer.seek(0)
         for block in iter(lambda: reader.read(_BLOCK), b""):
             if writer.read(len(block)) != block:
-                raise DataError(f"{target} differs from {source} after it was written.", remedy="Check the disk.")
+                copy, original = os.path.realpath(target), os.path.realpath(source)
+                raise DataError(f"{copy} differs from {original} after it was written.", remedy="Check the disk.")
             keep()
         kept = os.fstat(reader.fileno())
         os.fchown(writer.fileno(), kept.st_uid, kept.st_gid)
-    shutil.copystat(source, target, follow_symlinks=False)
+        shutil.copystat(descriptor_path(reader.fileno()), descriptor_path(writer.fileno()))
 
 
 # --- Let the former ones go ---
@@ -344,7 +368,9 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
         has_moved = move.target in present.directories
         left = move.path if has_moved else move.target
         with changing(left, "cleaned up", DataError):
-            if has_moved and move.copied:
+            if _is_behind_unsafe_link(left):
+                done.append(f"leave {left} as it is, as another user has linked it elsewhere")
+            elif has_moved and move.copied:
                 aside = move_aside(left, now=now)
                 done += [f"move the former data in {left} aside to {aside}"] if aside else []
             elif has_moved or move.path in present.directories:
@@ -355,15 +381,27 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
     return done
 
 
+def _is_behind_unsafe_link(directory: str) -> bool:
+    """Return whether the directory is a link that root does not own, or an unsafe link is on the way to it."""
+    try:
+        refuse_foreign_link(directory)
+        with pinned_directory(directory):
+            return False
+    except (DataError, OSError) as error:
+        return isinstance(error, (DataError, UnsafeLinkError))
+
+
 def _remove(directory: str) -> None:
     """Remove etcd's files, and its directories if they are empty then."""
-    for name in _content(directory):
-        os.unlink(os.path.join(directory, name))
+    with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
+        for name in _content(pinned):
+            remove_file(os.path.join(pinned, name))
     doomed = [directory]
     if directory.endswith(os.sep + _SNAPSHOTS):
         data = directory[: -len(_SNAPSHOTS) - 1]
         doomed += [os.path.dirname(directory), data]
-        remove_file(os.path.join(data, RESTORED))
+        with contextlib.suppress(FileNotFoundError), pinned_directory(data) as pinned:
+            remove_file(os.path.join(pinned, RESTORED))
     for path in doomed:
-        with contextlib.suppress(OSError):
-            os.rmdir(path)
+        with contextlib.suppress(OSError), pinned_directory(os.path.dirname(path)) as parent:
+            os.rmdir(os.path.join(parent, os.path.basename(path)))

@@ -35,6 +35,7 @@ from .._log_record import (
     number,
     sizes_of,
 )
+from .._pinned import open_pinned
 
 _HEAD = 512  # bytes of a record to read: all fields except an entry's data
 _UNSYNCED = 16 << 20  # bytes at the end of a log that may not have reached the disk when the machine stopped
@@ -120,7 +121,7 @@ def complete(wal: str) -> int:
         raise DataError(f"{path} has no entries.")
     empty = encoded({1: 0, 2: term, 3: index + 1})
     data = encoded({1: number(state.get(1)), 2: number(state.get(2)), 3: max(index + 1, number(state.get(3)))})
-    with open(path, "r+b") as stream:
+    with open(path, "r+b", opener=open_pinned) as stream:
         stream.seek(end)
         stream.write(frame(ENTRY, empty, checksum) + frame(STATE, data, crc32c(empty, checksum)))
         stream.write(bytes(8))  # they mark the end
@@ -134,7 +135,7 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
     """
     starts = _starts(path)
     end, checksum, state = 0, 0, t.cast("Fields", {})
-    with open(path, "rb") as stream:
+    with open(path, "rb", opener=open_pinned) as stream:
         written = _read_record(stream, starts[-1], _HEAD)[1] if starts else 0
         verified = bisect.bisect_right(starts, written - _UNSYNCED)
         for start in reversed(starts[:verified]):
@@ -157,7 +158,7 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
 
 def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
     """The records of one file, or those of a type, without an incomplete last one. Long ones are cut off."""
-    with open(path, "rb") as stream:
+    with open(path, "rb", opener=open_pinned) as stream:
         for start in _starts(path, kind):
             yield _read_record(stream, start, _HEAD)[0]
 
@@ -170,7 +171,7 @@ def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
 def _backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
     """``frames`` before ``end``, the last one first."""
     starts = _starts(path)
-    with open(path, "rb") as stream:
+    with open(path, "rb", opener=open_pinned) as stream:
         for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
             yield _read_record(stream, start, _HEAD)[0]
 
@@ -185,7 +186,7 @@ def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tup
 def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
     """Where each frame starts, or those of a type. A file may have a million, so this only looks at their heads."""
     starts = array.array("Q")
-    with open(path, "rb") as stream:
+    with open(path, "rb", opener=open_pinned) as stream:
         whole = os.fstat(stream.fileno()).st_size
         at = begin = 0
         block = b""

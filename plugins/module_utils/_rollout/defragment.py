@@ -14,8 +14,9 @@ from concurrent.futures import ThreadPoolExecutor
 from .._client.cluster import on_any
 from .._cluster.lock import TTL
 from .._errors import ClientError, InvalidInput
-from .._files import held, verify_free
+from .._files import changing, held, verify_free
 from .._model import NOSPACE, Status, size_text
+from .._pinned import pinned_directory
 from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
 from .gate import Gate
 
@@ -122,14 +123,15 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
     A server holds a lock on the copy that it is writing, and exits if that is missing in the end.
     """
     size = 0
-    for name in os.listdir(directory):
-        path = os.path.join(directory, name)
-        if name.startswith(_TEMPORARY):
-            with contextlib.suppress(BlockingIOError), held(path, limit=0):
-                if check_mode:
-                    size += os.path.getsize(path)
-                else:
-                    os.unlink(path)
+    with changing(directory, "cleaned up"), pinned_directory(directory) as pinned:
+        for name in os.listdir(pinned):
+            path = os.path.join(pinned, name)
+            if name.startswith(_TEMPORARY) and not os.path.islink(path):
+                with contextlib.suppress(BlockingIOError), held(path, limit=0):
+                    if check_mode:
+                        size += os.path.getsize(path)
+                    else:
+                        os.unlink(path)
     return size
 
 

@@ -25,6 +25,7 @@ from .._instance.relocation import (
     planned,
 )
 from .._model import DataMove, ObservedData
+from .._pinned import pinned_directory
 from .context import Context, UpdateRequest, UpdateResult
 
 _MOVED = """\
@@ -107,16 +108,17 @@ class Relocation:
         previous, former = context.files.previous(), origin(context.files)
         if previous is not None and previous.keeper is not None and former is not None and former != present:
             mark = former.directories[0]
-            with changing(mark, "written", DataError):
-                os.makedirs(os.path.dirname(mark), exist_ok=True)
+            parent_path, name = os.path.split(mark)
+            with changing(mark, "written", DataError), pinned_directory(parent_path, create=True) as parent:
                 if not os.path.lexists(mark):
-                    write_whole(mark, _MOVED.format(present.data, context.service.name), 0o644)
+                    write_whole(os.path.join(parent, name), _MOVED.format(present.data, context.service.name), 0o644)
 
     def _carry(self, before: Places, after: Places) -> None:
         context = self._context
         if os.path.isfile(after.directories[0]):  # what ``finish`` has left there
-            with changing(after.directories[0], "removed", DataError):
-                os.unlink(after.directories[0])
+            parent_path, name = os.path.split(after.directories[0])
+            with changing(after.directories[0], "removed", DataError), pinned_directory(parent_path) as parent:
+                os.unlink(os.path.join(parent, name))
         with locked(before.data):
             carry(before, after, self._previous, context.owner, now=context.clock.time(), keep=context.lock.renew)
             if context.service.observed().main_pid:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import typing as t
 
 from .._client.transport import local_url
@@ -35,6 +36,10 @@ from .rollback import Rollback
 from .wait import ExpectedProcess, NotHealthy, StillWaiting, Wait
 
 CANCEL = "cancel"
+
+
+def _parent_of(path: str) -> str:
+    return os.path.dirname(os.path.normpath(path))
 
 
 def _where_unmanaged(process: ObservedProcess) -> dict[str, str]:
@@ -462,7 +467,8 @@ class ServerUpdate:
             problem = _owner.directory_problem(path, context.owner)
             if problem:
                 if not self._check_mode:
-                    _owner.make_directory(path, context.owner)
+                    is_next_to_wal = _parent_of(path) == _parent_of(request.wal_dir or "")
+                    _owner.make_directory(path, context.owner, owns_parent=is_next_to_wal)
                 self._record(
                     f"create {path}" if problem == "missing" else f"correct owner and permissions of {path} ({problem})"
                 )

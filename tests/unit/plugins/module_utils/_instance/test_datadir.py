@@ -405,7 +405,7 @@ def test_move_aside_in_a_mount_point(tmp_path: Path, monkeypatch: pytest.MonkeyP
     rename = os.rename
 
     def refuse(source: str, target: str) -> None:
-        if source == path:
+        if os.path.realpath(source) == path:
             raise OSError(number, "no")
         rename(source, target)
 

@@ -48,6 +48,12 @@ def test_file_is_not_a_directory(tmp_path: Path) -> None:
     assert directory_problem(str(tmp_path / "x"), Unprivileged("u", "g")) == "not a directory"
 
 
+def resolved(name: str | int, dir_fd: int | None = None, **_options: t.Any) -> str:
+    """Return the path of the file that a call names through a descriptor."""
+    name = f"/proc/self/fd/{name}" if isinstance(name, int) else name
+    return os.path.realpath(name if dir_fd is None else f"/proc/self/fd/{dir_fd}/{name}")
+
+
 def test_owner_of_the_directory_is_set_after_that_of_its_content(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -56,8 +62,7 @@ def test_owner_of_the_directory_is_set_after_that_of_its_content(
     (path / "member" / "db").write_text("")
     calls: list[tuple[str, int, int]] = []
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(os, "lchown", lambda name, uid, gid: calls.append((name, uid, gid)))
-    monkeypatch.setattr(os, "chown", lambda name, uid, gid: calls.append((name, uid, gid)))
+    monkeypatch.setattr(os, "chown", lambda name, uid, gid, **at: calls.append((resolved(name, **at), uid, gid)))
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     assert directory_problem(str(path), Owner("u", "g")).startswith(("mode", "owner"))
     make_directory(str(path), Owner("u", "g"))
@@ -67,7 +72,7 @@ def test_owner_of_the_directory_is_set_after_that_of_its_content(
 def test_created_parent_directories_get_the_same_owner(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     calls: list[str] = []
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(os, "chown", lambda name, *_ids: calls.append(name))
+    monkeypatch.setattr(os, "chown", lambda name, *_ids: calls.append(resolved(name)))
     monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
     make_directory(f"{tmp_path}/srv/wal/etcd/", Owner("u", "g"))
     assert calls[0] == str(tmp_path / "srv" / "wal")
@@ -188,19 +193,19 @@ def test_data_of_another_user_in_a_directory_of_the_right_one(tmp_path: Path, mo
     def stat(path: str, **options: t.Any) -> t.Any:
         status = real(path, **options)
         values = list(status)
-        values[4:6] = owners.get(str(path), (status.st_uid, status.st_gid))
+        values[4:6] = owners.get(resolved(path, **options), (status.st_uid, status.st_gid))
         return os.stat_result(values)
 
     changed: list[str] = []
 
-    def chown(path: str, *ids: int) -> None:
+    def chown(name: str, *ids: int, **options: t.Any) -> None:
+        path = resolved(name, **options)
         changed.append(path)
         owners[path] = (ids[0], ids[1])
 
     monkeypatch.setattr(Owner, "unprivileged", False)
     monkeypatch.setattr(Owner, "ids", lambda _self: (7, 7))
     monkeypatch.setattr(os, "stat", stat)
-    monkeypatch.setattr(os, "lchown", chown)
     monkeypatch.setattr(os, "chown", chown)
     assert directory_problem(str(tmp_path), Owner("etcd", "etcd")).startswith("owner ")
     make_directory(str(tmp_path), Owner("etcd", "etcd"))

@@ -72,7 +72,7 @@ class Machine:
         return os.path.relpath(path, self.root).partition("/")[0] if self.apart else "/"
 
     def link(self, source: str, target: str, **_options: t.Any) -> None:
-        if self.mount_of(source) != self.mount_of(target):
+        if self.mount_of(os.path.realpath(source)) != self.mount_of(os.path.realpath(target)):
             raise OSError(errno.EXDEV, "Invalid cross-device link")
         _LINK(source, target)
 

@@ -19,10 +19,11 @@ import typing as t
 
 from .._address import ip_of
 from .._errors import QuorumError, Refused, ServiceError
-from .._files import changing, held, read_text, write_whole
+from .._files import changing, read_text, write_whole
 from .._instance import process as _process
 from .._instance.stateless import is_own
 from .._instance.systemd import SystemdService
+from .._locks import directory_lock
 from .._model import ObservedService, RunCommand
 
 # --- Restart a DNS server without refusing queries ---
@@ -343,7 +344,7 @@ class Dnsmasq:
             result = result._replace(changed=True, path=path, before=before, after=text)
             if not check_mode:
                 readers = [server for server in servers if server.path == path and server.unit]
-                with held(os.path.dirname(path)):
+                with directory_lock(os.path.dirname(path)):
                     self._replace(path, text, readers, accepted)
         return result
 

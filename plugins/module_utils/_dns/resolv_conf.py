@@ -16,8 +16,9 @@ import typing as t
 
 from .._address import ip_of
 from .._errors import InvalidInput, QuorumError, Refused
-from .._files import changing, held, read_bytes, read_text, write_mounted, write_over, write_whole
+from .._files import changing, read_bytes, read_text, write_mounted, write_over, write_whole
 from .._instance.process import every
+from .._locks import directory_lock
 from .._model import RunCommand
 from .resolv_conf_text import (
     FIRST_MARK,
@@ -417,7 +418,7 @@ class ResolvConf:
 
     def _locked(self, check_mode: bool) -> t.ContextManager[None]:
         """Lock the file: several hosts of an inventory may be the same machine."""
-        return contextlib.nullcontext() if check_mode else held(os.path.dirname(self._path))
+        return contextlib.nullcontext() if check_mode else directory_lock(os.path.dirname(self._path))
 
     def _at(self, path: str) -> str:
         return os.path.join(self._root, path.lstrip("/"))

@@ -20,7 +20,8 @@ import typing as t
 import zipfile
 import zlib
 
-from .._files import held, list_directory, remove_file, write_whole
+from .._files import list_directory, remove_file, write_whole
+from .._locks import directory_lock
 from .._trust import find_untrusted, reclaim_directory
 from .owner import make_public
 
@@ -76,8 +77,8 @@ class HostTool:
     """
 
     def __init__(self, release_dir: str = "", *, archive: str = "", checksum: str = "") -> None:
-        self._directory = release_dir if os.path.isabs(release_dir) else DEFAULT_DIRECTORY
-        self.path = os.path.join(self._directory, FILE_NAME)
+        self.directory = release_dir if os.path.isabs(release_dir) else DEFAULT_DIRECTORY
+        self.path = os.path.join(self.directory, FILE_NAME)
         self._archive = base64.b64decode(archive)
         self._checksum = checksum
 
@@ -102,13 +103,13 @@ class HostTool:
         :raises Refused: the directory belongs to a user other than root and ``service_user``.
         :raises OSError: the tool cannot be written.
         """
-        reclaim_directory(self._directory, service_user)
-        make_public(self._directory)
-        reclaim_directory(self._directory, service_user)  # another user may have created it first
-        with held(self._directory):  # a run for another instance may be installing a newer version
-            for name in list_directory(self._directory):
+        reclaim_directory(self.directory, service_user)
+        make_public(self.directory)
+        reclaim_directory(self.directory, service_user)  # another user may have created it first
+        with directory_lock(self.directory):  # a run for another instance may be installing a newer version
+            for name in list_directory(self.directory):
                 if name.startswith(f".{FILE_NAME}."):  # left by a killed run
-                    remove_file(os.path.join(self._directory, name))
+                    remove_file(os.path.join(self.directory, name))
             if self._archive and not self.is_current():
                 write_whole(self.path, self._archive, 0o644)
 

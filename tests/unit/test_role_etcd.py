@@ -251,9 +251,8 @@ def test_the_parent_of_a_separate_log_directory_is_writable(settings: dict[str, 
 def test_directories_of_log_files_are_created_and_writable(outputs: t.Any, directories: list[str]) -> None:
     lines = unit_of("systemd", log_outputs=outputs)
     assert "ReadWritePaths=" + " ".join(["/var/lib/etcd"] + [f"-{path}" for path in directories]) in lines
-    assert [line for line in lines if line.startswith("ExecStartPre=")] == [
-        f"ExecStartPre=+/bin/sh -c 'test -e {path} || exec install -d -m 0700 -o etcd -g db {path}'"
-        for path in directories
+    assert [line.rpartition("; ")[2] for line in lines if line.startswith("ExecStartPre=+/bin/sh -c ")] == [
+        f"test -e {path} || exec install -d -m 0700 -o etcd -g db {path}'" for path in directories
     ]
     assert lines[0].startswith("# ")
 

@@ -28,6 +28,7 @@ _ADDED_LATER = re.compile(
     r"(?m)^UnsetEnvironment=HTTP_PROXY .*\n|^  --env=HTTP_PROXY= .*\n|\bunset HTTP_PROXY [^;]*; "
     r"|^ExecStop=-\+/bin/sh .*/away --wait=.*\nTimeoutStopSec=.*\n"
     r"|^RestartForceExitStatus=.*\n"
+    r"|(?<=^ExecStartPre=\+/bin/sh -c ')if find .*; exit; fi; "
     r"|^(?:CapabilityBoundingSet|AmbientCapabilities)=CAP_DAC_OVERRIDE\n|^  --cap-add=DAC_OVERRIDE \\\n"
 )
 _DIRECTIVE = re.compile(r"([A-Z]\w+)=(.*)")

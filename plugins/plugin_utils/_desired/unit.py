@@ -113,7 +113,12 @@ def hidden_directory(path: str) -> str:
 _PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "all_proxy")
 
 
-_MAKE_LOG_DIR = "ExecStartPre=+/bin/sh -c 'test -e {0} || exec install -d -m 0700 -o {1} -g {2} {0}'\n"
+# Below a directory of the service user, that user creates the directory: root would follow the user's links.
+_MAKE_LOG_DIR = (
+    "ExecStartPre=+/bin/sh -c 'if find {parents} -maxdepth 0 -user {user} 2>/dev/null | grep -q .; then "
+    "test -e {path} || exec chroot --userspec={user}:{group} / install -d -m 0700 {path}; exit; fi; "
+    "test -e {path} || exec install -d -m 0700 -o {user} -g {group} {path}'\n"
+)
 
 _SHUTDOWN = """\
 ExecStop=-+/bin/sh -c '[ "$$(systemctl is-system-running)" != stopping ] || \
@@ -166,7 +171,7 @@ def unit_of(spec: MemberSpec) -> str:
     return unit_text(
         "etcd.service",
         spec=spec,
-        make_log_dirs="".join(_MAKE_LOG_DIR.format(log_directory, spec.user, spec.group) for log_directory in logs),
+        make_log_dirs="".join(_make_log_dir(log_directory, spec.user, spec.group) for log_directory in logs),
         proxies=" ".join(_PROXIES),
         writable=" ".join([*_written_dirs(spec), *(f"-{log_directory}" for log_directory in logs)]),
         limits="LimitMEMLOCK=infinity\n" if needs.locked_memory else "",
@@ -176,6 +181,12 @@ def unit_of(spec: MemberSpec) -> str:
         fence=fence,
         shutdown=shutdown,
     )
+
+
+def _make_log_dir(path: str, user: str, group: str) -> str:
+    """Return the line of the unit that creates a missing directory for log files or sockets."""
+    parents = ["/", *(path[:end] for end in range(1, len(path)) if path[end] == "/")]
+    return _MAKE_LOG_DIR.format(path=path, parents=" ".join(parents), user=user, group=group)
 
 
 def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str:

@@ -16,6 +16,8 @@ import grp
 import os
 import pwd
 import stat
+import sys
+import typing as t
 
 from ._errors import Refused
 
@@ -23,6 +25,19 @@ _MAX_SYMLINKS = 40  # the limit of Linux
 # Debian gives /usr/local to the group staff, and documents that its members are equivalent to root.
 _ROOT_GROUPS = ("root", "staff")
 _ACL_ATTRIBUTE = "system.posix_acl_access"
+_GROUP_ACCESS, _OTHERS_ACCESS = 0o050, 0o005
+_NOBODY_ID = 65534
+# The new session has no controlling terminal, and the alarm outlasts exec.
+_RUN_AS = """\
+import os, signal, sys
+os.setsid()
+os.chdir("/")
+os.setgroups([])
+os.setgid(int(sys.argv[2]))
+os.setuid(int(sys.argv[1]))
+signal.alarm(30)
+os.execve(sys.argv[3], sys.argv[3:], {"PATH": "/usr/bin:/bin"})
+"""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,16 +56,24 @@ def find_untrusted(path: str) -> UntrustedPath | None:
 
     :raises OSError: a component cannot be examined.
     """
+    return next(iter_untrusted(path), None)
+
+
+def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
+    """Yield each component of ``path`` that another user can change, parents first.
+
+    :raises OSError: a component cannot be examined.
+    """
     directory, remaining, links = "/", _split(os.path.abspath(path)), 0
     while remaining:
         current = os.path.normpath(os.path.join(directory, remaining.pop(0)))
         try:
             status = os.lstat(current)
         except FileNotFoundError:
-            return None
+            return
         reason = _find_weakness(current, status, is_last=not remaining)
         if reason:
-            return UntrustedPath(current, _user_name(status.st_uid), reason)
+            yield UntrustedPath(current, _user_name(status.st_uid), reason)
         if stat.S_ISLNK(status.st_mode):
             links += 1
             if links > _MAX_SYMLINKS:
@@ -60,7 +83,17 @@ def find_untrusted(path: str) -> UntrustedPath | None:
             remaining[:0] = _split(target)
         else:
             directory = current
-    return None
+
+
+def is_changeable(path: str) -> bool:
+    """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
+
+    :raises OSError: the entry exists, but cannot be examined.
+    """
+    try:
+        return bool(_find_weakness(path, os.lstat(path), is_last=True))
+    except FileNotFoundError:
+        return False
 
 
 def require_trusted(path: str) -> None:
@@ -78,6 +111,24 @@ def require_trusted(path: str) -> None:
         )
 
 
+def privilege_drop_for(binary: str) -> list[str]:
+    """Return the prefix for a short command that runs ``binary``; an empty list if root can trust the binary.
+
+    The prefix runs the command as the user who controls the binary, or as ``nobody`` if several users do.
+    """
+    if os.geteuid() != 0:
+        return []
+    uid = gid = _NOBODY_ID
+    with contextlib.suppress(OSError, KeyError):
+        untrusted = find_untrusted(binary)
+        # In a sticky directory, another user could still create a binary that is missing now.
+        if untrusted is None and os.path.exists(binary):
+            return []
+        if untrusted is not None and untrusted.owner != _user_name(0):
+            uid, gid = pwd.getpwnam(untrusted.owner)[2:4]
+    return [sys.executable, "-I", "-S", "-c", _RUN_AS, str(uid), str(gid)]
+
+
 def reclaim_directory(path: str, service_user: str) -> None:
     """Make a directory writable by root only, if it belongs to root or to the user of the service.
 
@@ -89,15 +140,37 @@ def reclaim_directory(path: str, service_user: str) -> None:
     untrusted = find_untrusted(path)
     is_own = untrusted is not None and untrusted.owner in (service_user, _user_name(os.geteuid()))
     if untrusted is not None and is_own and untrusted.path == os.path.realpath(path):
-        status = os.stat(untrusted.path)
-        mode = stat.S_IMODE(status.st_mode) & ~(stat.S_IWGRP | stat.S_IWOTH)
         # A sticky directory, such as /tmp, is shared on purpose.
-        if not status.st_mode & stat.S_ISVTX:
-            if status.st_uid != os.geteuid():
-                os.chown(untrusted.path, os.geteuid(), pwd.getpwuid(status.st_uid).pw_gid)
-                mode |= stat.S_IRGRP | stat.S_IXGRP
-            os.chmod(untrusted.path, mode)
+        is_shared = os.stat(untrusted.path).st_mode & stat.S_ISVTX
+        if not is_shared:
+            give_to_root(untrusted.path)
     require_trusted(path)
+
+
+def give_to_root(path: str) -> None:
+    """Make a directory or binary writable by root only. The caller must have verified its parents.
+
+    The former owner can still read and search or execute it. If necessary, it gets the owner's primary group for that.
+
+    :raises OSError: the path cannot be changed.
+    """
+    status = os.stat(path)
+    mode = stat.S_IMODE(status.st_mode) & ~(stat.S_IWGRP | stat.S_IWOTH)
+    if not stat.S_ISDIR(status.st_mode):
+        mode &= ~(stat.S_ISUID | stat.S_ISGID)
+    if status.st_uid != os.geteuid():
+        user = pwd.getpwuid(status.st_uid)
+        is_in_group = status.st_gid in os.getgrouplist(user.pw_name, user.pw_gid)
+        needed = _GROUP_ACCESS if is_in_group else _OTHERS_ACCESS
+        if mode & needed == needed:
+            os.chown(path, os.geteuid(), -1)
+        else:
+            # The mode comes first: an interrupted run must not leave the former owner without access.
+            os.chown(path, -1, user.pw_gid)
+            mode |= _GROUP_ACCESS
+            os.chmod(path, mode)
+            os.chown(path, os.geteuid(), -1)
+    os.chmod(path, mode)
 
 
 def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:

@@ -407,9 +407,12 @@ from ..module_utils._errors import InvalidInput, Refused
 from ..module_utils._instance import datadir as _datadir
 from ..module_utils._instance.files import PREVIOUS
 from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
+from ..module_utils._instance.mounts import is_below
+from ..module_utils._instance.owner import Owner
 from ..module_utils._instance.relocation import Places, how_far, planned
 from ..module_utils._instance.schedule import Schedule
 from ..module_utils._instance.startup_files import digests
+from ..module_utils._instance.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
 from ..module_utils._model import fill, hides
 from ..module_utils._rollout.absence import change_absence
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
@@ -522,7 +525,51 @@ def _text(value: t.Any) -> str:
 
 def update(module: AnsibleModule) -> UpdateResult:
     context = context_of(module)
-    return run_locked(context, module.params, lambda: _update(module, context))
+
+    def correct_and_update() -> UpdateResult:
+        corrections = _correct_paths(module, context)
+        result = _update(module, context)
+        result.actions[:0] = corrections
+        return result
+
+    return run_locked(context, module.params, correct_and_update)
+
+
+def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
+    """Protect the paths of the instance from other users, before the update acts on anything in them."""
+    params, files = module.params, context.files
+    paths = InstancePaths(params["config_dir"], params["owner"])
+    if params["state"] == "started":
+        request = request_of(params)
+        paths = dataclasses.replace(
+            paths,
+            release_dir=instance_of(params).tool.directory,
+            release=request.release,
+            writable=writable_directories(request.data_dir, request.wal_dir),
+        )
+    elif params["state"] not in ("absent", "unadopted") or not (files.is_managed() or files.has_previous()):
+        return []
+    return correct_unsafe_paths(paths, check_mode=module.check_mode)
+
+
+def _refuse_foreign_directories(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
+    """Verify that the directories outside ``data_dir`` belong to the service user.
+
+    Their names come from the environment of the server's process, which a compromised server can change.
+
+    :raises Refused: a directory belongs to someone else.
+    """
+    for directory in directories:
+        is_configured = is_below(os.path.normpath(directory), os.path.normpath(data_dir))
+        if is_configured or owner.unprivileged or not os.path.exists(directory):
+            continue
+        user = Owner.of(os.stat(directory)).user
+        if user != owner.user:
+            raise Refused(
+                f"The server names {directory} as its directory, but that belongs to {user}, not to {owner.user}. "
+                "Nothing was changed.",
+                remedy=f"If it is the member's directory, give it to {owner.user}. Otherwise stop the server first.",
+            )
 
 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
@@ -562,6 +609,8 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     directories = [params["data_dir"] if inside else data.path] if data.state not in ("absent", "empty") else []
     if wal_dir and data.initialised:
         directories.append(data.wal_path)
+    if written is not None:
+        _refuse_foreign_directories(directories, params["data_dir"], context.owner)
     schedule = Schedule(params["service"], params["config_dir"], module.run_command)
     actions = schedule.remove(check_mode=module.check_mode)
     actions += decommission(

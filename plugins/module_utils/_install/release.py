@@ -18,9 +18,10 @@ import stat
 import typing as t
 
 from .._errors import Refused, ReleaseError
-from .._files import held, write_whole
+from .._files import held, read_bytes, write_whole
 from .._instance.owner import make_public
 from .._model import RunCommand, size_text
+from .._trust import find_untrusted, is_changeable, reclaim_directory
 from .._version import Version
 from .archive import (
     disk_space,
@@ -78,9 +79,9 @@ def present(dest: str) -> Release | None:
     Verifies the checksums of all programs, which takes 0.1 s for the 60 MB of etcd 3.6.
     """
     try:
-        with open(os.path.join(dest, MANIFEST), encoding="utf-8") as file:
-            record = json.load(file)
-        release = Release(**record)
+        if os.geteuid() == 0 and any(is_changeable(os.path.join(dest, name)) for name in os.listdir(dest)):
+            return None  # whoever can change a binary can also change its checksum in the manifest
+        release = Release(**json.loads(read_bytes(os.path.join(dest, MANIFEST))))
         version = Version.parse(release.version)
         if any(name not in release.files for name in programs(version)):
             return None
@@ -102,12 +103,14 @@ def ensure(
     run: RunCommand,
     builder: Builder,
     check_mode: bool = False,
+    service_user: str = "",
 ) -> InstallResult:
     """Install the release unless it is installed. Safe for concurrent calls with the same ``dest``.
 
+    :param service_user: root takes the parent of ``dest`` over from this user.
     :raises ReleaseError: all sources failed, with the reasons in ``details["attempts"]``, or the disk is full.
     :raises OnController: the next source is on the controller.
-    :raises Refused: ``dest`` contains something other than a release.
+    :raises Refused: ``dest`` contains something other than a release, or another user can change its parent.
     """
     before = present(desired.dest)
     if _is_desired(before, desired):
@@ -123,7 +126,7 @@ def ensure(
         warnings = () if space.free >= space.needed else (f"etcd {desired.version} may not fit: {space}.",)
         return InstallResult(changed=True, before=before, after=None, attempts=search.find(), warnings=warnings)
     try:
-        make_public(parent)
+        _make_trusted_parent(desired.dest, service_user)
         with held(lock_path(desired.dest)):
             before = present(desired.dest)
             if _is_desired(before, desired):
@@ -142,6 +145,18 @@ def ensure(
                 **failure.details,
             ) from None
         raise failure from None
+
+
+def _make_trusted_parent(dest: str, service_user: str) -> None:
+    """Create the directory in which a release is unpacked and run. No other user may be able to replace its entries."""
+
+    def protect() -> None:
+        if os.geteuid() == 0 and find_untrusted(lock_path(dest)):
+            reclaim_directory(os.path.dirname(dest), service_user)
+
+    protect()
+    make_public(os.path.dirname(dest))
+    protect()  # another user may have created the directory first
 
 
 def how_far(desired: DesiredRelease) -> str:

@@ -19,6 +19,7 @@ import typing as t
 from .._errors import ServiceError
 from .._image_name import ImageName
 from .._model import RunCommand
+from .._trust import privilege_drop_for
 from .contained import labels_of
 
 ENGINES = ("docker", "podman")
@@ -250,9 +251,9 @@ class Programs:
         if image is not None:
             return self._engine.version(image)[0] if self._engine and image else ""
         # A shell returns an exit code if the program cannot be executed, instead of an exception.
-        code, out, _problem = self._run(
-            ["/bin/sh", "-c", f'{_ON_ARM} exec "$0" --version', os.path.join(release, "etcd")]
-        )
+        binary = os.path.join(release, "etcd")
+        command = ["/bin/sh", "-c", f'{_ON_ARM} exec "$0" --version', binary]
+        code, out, _problem = self._run([*privilege_drop_for(binary), *command])
         return _told_version(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:

@@ -19,9 +19,12 @@ import typing as t
 
 from .._envfile import parse, render_quoted
 from .._errors import DataError, Refused
-from .._files import changing, held, list_directory, read_text, remove_file, remove_whole, sync, write_whole
+from .._files import changing, list_directory, read_text, remove_file, remove_whole, sync, write_whole
+from .._locks import directory_lock
 from .._model import Keeper, ObservedFiles, PastChange, decode, encode
+from .._pinned import open_pinned
 from .._table import printable
+from .._trust import is_changeable
 from . import environment as _environment
 from .away import COMMAND as AWAY
 from .away import AwayCommand
@@ -102,6 +105,8 @@ _LISTENING = {
     "ETCD_PEER_TRUSTED_CA_FILE": "",
 }
 _FORMER_NAMES = {PREVIOUS: "former", UNIT: "definition", UNMANAGED: "foreign"}  # until commit e451198
+# What a run cannot write again from the inventory. It is ignored if another user could have changed it.
+RECORDS = (BOOTSTRAP, PREVIOUS, _FORMER_NAMES[PREVIOUS], ADOPTED, PROGRAMS, SCRIPTED)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -185,7 +190,7 @@ class Files:
                     make_public(self.config_dir)
                 try:
                     if os.path.isdir(self.config_dir):
-                        stack.enter_context(held(self.config_dir, limit=limit))
+                        stack.enter_context(directory_lock(self.config_dir, limit=limit))
                 except BlockingIOError:
                     raise Refused(
                         f"Another run is updating the instance in {self.config_dir} (waited {limit:g} s).",
@@ -219,7 +224,9 @@ class Files:
 
     def observed(self) -> ObservedFiles:
         """The files with secrets hidden; ``unit`` is left to the caller."""
-        environment, bootstrap = self.environment(), self.read(BOOTSTRAP)
+        environment, bootstrap = self.environment(), None
+        if not is_untrusted_record(self.path(BOOTSTRAP)):
+            bootstrap = self.read(BOOTSTRAP)
         guard = self.guard if environment is not None else None
         return ObservedFiles(
             environment=None if environment is None else _environment.redact(self.parse(environment)),
@@ -228,7 +235,7 @@ class Files:
             previous=self.has_previous(),
             unmanaged=self.has_other_environment(),
             past_changes=past_changes(self.config_dir),
-            guarded=guard is None or not guard.missing(),
+            guarded=guard is None or not self._lacks_guard(guard),
             package=guard.threat() if guard is not None else "",
             away=environment is None or self.away is None or not self.away.missing(),
         )
@@ -261,7 +268,7 @@ class Files:
 
     def write_guard(self) -> bool:
         """Keep the scripts of a distribution's package from the server."""
-        if self.guard is None or not self.guard.missing():
+        if self.guard is None or not self._lacks_guard(self.guard):
             return False
         for path, (text, mode) in self.guard.files.items():
             with changing(path, "written", DataError):
@@ -269,6 +276,9 @@ class Files:
                     make_public(os.path.dirname(path))
                     write_whole(path, text, mode)
         return True
+
+    def _lacks_guard(self, guard: PackageGuard) -> bool:
+        return guard.missing() or any(map(_is_untrusted, guard.files))
 
     def write_away(self) -> bool:
         """Write the command that stops the server before its machine reboots."""
@@ -287,15 +297,31 @@ class Files:
         with changing(self.path(RELEASE), "written", DataError):
             release = _read_release(self.config_dir)
             if self.container is not None and release_name(target) == target and not target.startswith("/"):
-                if self.dry and release_name(release) == target:
+                if self.dry and release_name(release) == target and self._has_trusted_release():
                     return False
                 target = target if self.dry else f"{target} {self.container(target)}"
-            if release == target:
+            if release == target and self._has_trusted_release():
                 return False
             if not self.dry:
                 make_public(self.config_dir)
                 _write_release(self.config_dir, target)
         return True
+
+    def _has_trusted_release(self) -> bool:
+        return not any(_is_untrusted(self.path(name)) for name in (RELEASE, CONTAINER))
+
+    def _trusted_environment(self) -> str | None:
+        """Return the text of ``etcd.env`` to roll back to.
+
+        If another user could change the file, keep only etcd's settings. The unit also passes the file to commands that
+        run as root, for which a variable such as ``LD_PRELOAD`` selects the code.
+        """
+        text = _read(self.path(ENVIRONMENT))
+        if text is None or not _is_untrusted(self.path(ENVIRONMENT)):
+            return text
+        dialect = _environment.RAW if os.path.exists(self.path(CONTAINER)) else _environment.QUOTED
+        kept = ("ETCD_", DIGEST, _environment.FILE_DIGEST)
+        return dialect.render({name: value for name, value in dialect.parse(text).items() if name.startswith(kept)})
 
     def drop_bootstrap(self) -> bool:
         """Remove ``bootstrap.env``: the member has formed."""
@@ -322,7 +348,7 @@ class Files:
             temporary = tempfile.mkdtemp(prefix=f".{PREVIOUS}.", dir=self.config_dir)
             try:
                 saved = {
-                    ENVIRONMENT: _read(self.path(ENVIRONMENT)),
+                    ENVIRONMENT: self._trusted_environment(),
                     UNIT: unit,
                     VERSION: version or None,
                     UNMANAGED: "" if unmanaged else None,
@@ -333,7 +359,7 @@ class Files:
                     if text is not None:
                         write_whole(os.path.join(temporary, name), text, 0o600)
                 release = _read_release(self.config_dir)
-                if release is not None:
+                if release is not None and self._has_trusted_release():
                     _write_release(temporary, release)
                 sync(temporary)
                 os.rename(temporary, previous)
@@ -361,6 +387,8 @@ class Files:
                 sync(self.config_dir)
 
     def _saved(self, previous: str) -> PreviousFiles | None:
+        if is_untrusted_record(previous):
+            return None
         with changing(previous, "read", DataError):
             try:
                 began = os.stat(previous).st_mtime
@@ -481,7 +509,8 @@ class Files:
 
     def has_previous(self) -> bool:
         """Whether an update has begun and not succeeded."""
-        return os.path.isdir(_existing(self.config_dir, PREVIOUS))
+        previous = _existing(self.config_dir, PREVIOUS)
+        return os.path.isdir(previous) and not is_untrusted_record(previous)
 
     def sweep(self) -> None:
         """Remove temporary files of a killed run."""
@@ -513,12 +542,23 @@ class Files:
     def _write(self, name: str, text: str, mode: int) -> bool:
         path = self.path(name)
         with changing(path, "written", DataError):
-            if _read(path) == text and stat.S_IMODE(os.stat(path).st_mode) == mode:
+            if _read(path) == text and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
                 return False
             if not self.dry:
                 make_public(self.config_dir)
                 write_whole(path, text, mode)
         return True
+
+
+def is_untrusted_record(path: str) -> bool:
+    """Return whether root must ignore a file or directory, because another user could change it or its entries."""
+    return _is_untrusted(path) or any(_is_untrusted(os.path.join(path, name)) for name in list_directory(path))
+
+
+def _is_untrusted(path: str) -> bool:
+    with contextlib.suppress(OSError):  # reading the file reports the error
+        return os.geteuid() == 0 and is_changeable(path)
+    return False
 
 
 def release_name(release: str | None) -> str | None:
@@ -539,7 +579,7 @@ def _existing(directory: str, name: str) -> str:
 
 def _read(path: str) -> str | None:
     try:
-        with open(path, encoding="utf-8") as file:
+        with open(path, encoding="utf-8", opener=open_pinned) as file:
             return file.read()
     except FileNotFoundError:
         return None

@@ -53,7 +53,7 @@ from .datadir import damage
 from .environment import variable_of
 from .files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
-from .mounts import missing_mounts
+from .mounts import is_below, missing_mounts
 from .owner import Owner
 from .relocation import Places, interrupted_origin, moved_by_hand, planned
 from .schedule import Schedule
@@ -61,8 +61,10 @@ from .service import Service
 from .startup_files import outdated
 from .stateless import is_own
 from .systemd import SystemdService
+from .unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
 
 _LOG_LINES = 200
+_MAX_WAL_NEIGHBOURS = 3
 _LOG_MARGIN = 2.0  # seconds
 
 
@@ -183,7 +185,36 @@ def observe(
         other_backups=tuple(kept[1:]),
         firewall=_firewall.observe(ports) if ports else None,
         policy=policy,
+        unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
+        wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
     )
+
+
+def _paths_to_verify(
+    instance: Instance, files: ObservedFiles, version: str, release_path: str, wal_dir: str
+) -> InstancePaths:
+    """Return the paths of the instance with the desired release. Without a desired version, the present one stays."""
+    if version:
+        release = release_path or os.path.join(instance.release_dir, version)
+    else:
+        release = release_path if release_path and _has_etcd(release_path) else files.release or ""
+    writable = writable_directories(instance.data_dir, wal_dir)
+    return InstancePaths(instance.config_dir, instance.owner, instance.tool.directory, release, writable)
+
+
+def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
+    """Return some entries of other users in the parent of a separate WAL directory, which the unit makes writable."""
+    parent, wal_name = os.path.split(os.path.normpath(wal_dir))
+    if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
+        return ()
+    own_names = (wal_name, "lost+found", os.path.relpath(instance.data_dir, parent))
+    names = []
+    for name in list_directory(parent):
+        with contextlib.suppress(OSError):
+            is_ours = name in own_names or ".aside-" in name
+            if not is_ours and (owner is None or os.lstat(os.path.join(parent, name)).st_uid != owner.uid):
+                names.append(name)
+    return tuple(names[:_MAX_WAL_NEIGHBOURS])
 
 
 def _observe_backup(
@@ -298,7 +329,7 @@ def _observe_releases(
             starts = str(named) == version or not (version or running)
             doubtful = named is None or (starts and os.path.realpath(program) != running)
             actual = Version.parse_or_none(_containers.Programs(None, run).version(path)) if doubtful else named
-            releases.append(ObservedRelease(path=path, version="" if actual is None else str(actual)))
+            releases.append(ObservedRelease(path, "" if actual is None else str(actual), has_trusted_files(path)))
     return tuple(releases)
 
 

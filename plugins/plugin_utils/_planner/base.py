@@ -20,7 +20,20 @@ from ...module_utils._table import variable_option
 from ...module_utils._version import Version
 from .addresses import address_warnings
 from .adoption import has_to_move, separate_config_dir
-from .plan import CONVERGE, RESTORE, AbsentHost, Plan, PlanOptions, Step, Turn, condition, drift, pending, present_name
+from .plan import (
+    CONVERGE,
+    RESTORE,
+    AbsentHost,
+    Plan,
+    PlanOptions,
+    Step,
+    Turn,
+    condition,
+    correction_of,
+    drift,
+    pending,
+    present_name,
+)
 from .policy import refuse_by_policy
 from .refusals import Refusal, Refusals
 from .versions import FORGETS_V2_KEYS, PROMOTES, UNDECIDED, AgreedVersions, VersionPath, version_path
@@ -374,6 +387,7 @@ class PlannerBase:
                     self._refuse_missing_mount(step)
                     self._refuse_start(desired_hosts[step.host])
                     self._refuse_small_quota(desired_hosts[step.host])
+                    self._show_corrections(step)
                     self._refuse_bad_listeners(desired_hosts[step.host], essential=kind != "cold-start")
         self.refusals.raise_if_any()
         new = [step.host for turn in turns for step in turn.steps if step.starts_new_member]
@@ -392,6 +406,12 @@ class PlannerBase:
             cluster_id=self.cluster_id,
             names=self.names,
         )
+
+    def _show_corrections(self, step: Step) -> None:
+        """Add a note for each corrected path that the text of a step that starts a server does not list."""
+        for change in map(correction_of, self.observed[step.host].unsafe_paths):
+            if step.action != RESTORE and change.after and (step.starts_new_member or change not in step.changes):
+                self.warnings.append(f"{step.host}: {change}")
 
     def _refuse_missing_mount(self, step: Step) -> None:
         """Refuse to put new data below a mount point: it would be hidden once the file system is mounted there, and may

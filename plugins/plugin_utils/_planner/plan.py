@@ -14,7 +14,16 @@ from ...module_utils._identity import Identity
 from ...module_utils._instance.environment import changes as environment_changes
 from ...module_utils._instance.environment import flag_changes, listen_addresses
 from ...module_utils._instance.unit import unit_changes, unit_drift
-from ...module_utils._model import Change, Desired, Member, ObservedData, ObservedFiles, ObservedHost, ObservedService
+from ...module_utils._model import (
+    Change,
+    Desired,
+    Member,
+    ObservedData,
+    ObservedFiles,
+    ObservedHost,
+    ObservedService,
+    UnsafePath,
+)
 
 _PRIVATE = "0700"
 
@@ -325,10 +334,25 @@ def pending(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
         changes.append(Change("release", running + (" (replaced)" if process.replaced else ""), desired.release))
     elif observed.version is not None and str(observed.version) != desired.version:
         changes.append(Change("version", str(observed.version), desired.version))
+    is_untrusted = any(release.path == desired.release and not release.trusted for release in observed.releases)
+    if is_untrusted and desired.managed_release:
+        changes.append(Change(desired.release, "can be changed by another user", "installed again"))
     changes += [Change(path, "loaded at start", "changed since then") for path in process.outdated]
     return tuple(changes) or unit_drift(
         desired.unit, observed.files.unit, observed.service, process, interrupted=observed.files.previous
     )
+
+
+_CORRECTIONS = {
+    "take-over": "writable by root only",
+    "rewrite": "written again",
+    "move-aside": "ignored and moved aside",
+}
+
+
+def correction_of(unsafe: UnsafePath) -> Change:
+    """Return the change that protects a path from other users."""
+    return Change(unsafe.path, unsafe.reason, _CORRECTIONS.get(unsafe.correction))
 
 
 def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
@@ -349,6 +373,7 @@ def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
             changes.append(Change(directory.path, f"{directory.mode} of {directory.owner}", f"{_PRIVATE} of {owner}"))
     if observed.service.enabled != desired.enabled:
         changes.append(Change("enabled", str(observed.service.enabled).lower(), str(desired.enabled).lower()))
+    changes += [correction_of(unsafe) for unsafe in observed.unsafe_paths if unsafe.correction in _CORRECTIONS]
     if not observed.files.guarded:
         changes.append(Change("package managers and needrestart", "may restart the server", "kept from it"))
     if not observed.files.away:

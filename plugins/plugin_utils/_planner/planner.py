@@ -73,6 +73,7 @@ class _Planner(QuorumPlanner, SidesPlanner):
         self._ignore_unused_servers()
         members = self._members()
         self._refuse_loopback_names()
+        self._check_paths()
         self._refuse_unusable_data(members, but=(*self.options.replace, *self.options.remove))
         self._select_proxies(members)
         if members is not None:
@@ -182,6 +183,23 @@ class _Planner(QuorumPlanner, SidesPlanner):
         self.observed = {
             host: decommissioned(observed) if host in unused else observed for host, observed in self.observed.items()
         }
+
+    def _check_paths(self) -> None:
+        """Refuse paths that root relies on but cannot take over, and warn of a WAL next to files of other users."""
+        for desired in self.desired:
+            if desired.name in self.options.remove:
+                continue
+            observed = self.observed[desired.host]
+            for unsafe in observed.unsafe_paths:
+                if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
+                    self.refusals.add("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
+            wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
+            if wal_dir and observed.wal_neighbours:
+                self.warnings.append(
+                    f"{desired.host}: the sandbox of etcd does not protect {wal_dir.rpartition('/')[0]}, the parent of "
+                    f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. Set wal-dir to {wal_dir}.d/wal"
+                )
+        self.refusals.raise_if_any()
 
     def _refuse_loopback_names(self) -> None:
         """Refuse if a host resolves another member's name to itself: it would connect to its own server instead."""

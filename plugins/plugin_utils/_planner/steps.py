@@ -184,5 +184,7 @@ def _forecast(desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, Obser
             ),
             listeners=(),
             untrusted={},
+            unsafe_paths=(),
+            releases=tuple(dataclasses.replace(release, trusted=True) for release in host.releases),
         )
     return forecast

@@ -758,3 +758,16 @@ def test_a_source_on_the_controller_is_asked_for_in_its_turn(place: Place, check
     assert wanted.value.details == {"wanted": {"source": "controller:///srv/etcd", "names": [f"v3.6.16/{name}", name]}}
     assert place.ensure(FakeFetcher(mirror(archive())), sources=sources).changed
     assert not place.ensure(FakeFetcher({}), sources=sources[1:]).changed, "an installed release needs no source"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
+def test_a_release_that_another_user_can_change_is_installed_again(place: Place) -> None:
+    fetcher = FakeFetcher(mirror(archive()))
+    place.ensure(fetcher)
+    shutil.chown(place.dest / "etcdctl", "nobody")
+    shutil.chown(place.dest.parent, "nobody")
+    with pytest.raises(Refused, match="belongs to the user nobody"):
+        place.ensure(fetcher)
+    shutil.chown(place.dest.parent, "root")
+    assert place.ensure(fetcher).changed
+    assert (place.dest / "etcdctl").owner() == "root"

@@ -677,3 +677,20 @@ def test_the_policy_is_asked_about_programs_or_the_log_of_a_container(
     found = policy(contained, "[name=seccomp,profile=builtin name=selinux]")
     assert not found.labels
     assert "postgresql" in found.beside_log
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
+def test_unsafe_paths_and_neighbours_of_the_wal_are_observed(instance: Instance, tmp_path: Path) -> None:
+    for name in ("lib/dpkg", "lib/own", "lib/wal"):
+        (tmp_path / name).mkdir(parents=True)
+    os.chown(tmp_path / "lib/own", 65534, -1)
+    os.makedirs(instance.config_dir, exist_ok=True)
+    os.chown(instance.config_dir, 65534, -1)
+    unit = dataclasses.replace(instance, deployment="systemd", owner="nobody")
+    observed = observe(
+        unit, run=lambda *_args, **_options: (0, "", ""), connect=no_server, wal_dir=f"{tmp_path}/lib/wal"
+    )
+    assert [(unsafe.path, unsafe.correction) for unsafe in observed.unsafe_paths] == [
+        (instance.config_dir, "take-over")
+    ]
+    assert observed.wal_neighbours == ("dpkg",)

@@ -37,7 +37,7 @@ def run(world: World, unit: str, listen: tuple[str, int], *, timeout: float) -> 
     """Run a proxy that reads the files of the fake host."""
     host = world.service
     assert isinstance(host, Host)
-    with mock.patch("pathlib.Path.read_bytes", lambda path: host.read(str(path))):
+    with mock.patch.object(_proxy, "read_bytes", host.read):
         return _proxy.run(world, unit, listen, timeout=timeout)
 
 

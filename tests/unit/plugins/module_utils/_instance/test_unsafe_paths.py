@@ -73,17 +73,21 @@ def test_a_path_of_someone_else_is_refused_before_anything_changes(root: Path) -
     shutil.chown("etc", "nobody")
     shutil.chown("opt", "daemon")
 
-    def correct() -> None:
-        correct_unsafe_paths(paths_in(root), check_mode=False)
+    def correct() -> dict[str, t.Any]:
+        try:
+            correct_unsafe_paths(paths_in(root), check_mode=False)
+        except Refused as refused:
+            return {"failed": True, "remedy": refused.remedy.replace(str(root), "")}
+        return {}
 
-    def give_to_root() -> None:
+    def give_to_root() -> dict[str, t.Any]:
         assert Path("etc").owner() == "nobody"
         shutil.chown("opt", "root")
-        correct()
+        return correct()
 
     tried(
         "module_utils/_instance/unsafe_paths.py",
-        f"Verify its content, then run `chown -h root: {root}/opt` and `chmod go-w {root}/opt`.",
+        "Verify its content, then run `chown -h root: /opt` and `chmod go-w /opt`.",
         correct,
         give_to_root,
     )

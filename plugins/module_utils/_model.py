@@ -202,11 +202,21 @@ class ObservedPath:
 
 
 @dataclasses.dataclass(frozen=True)
+class UnsafePath:
+    """A path that root relies on, but that another user can change."""
+
+    path: str
+    reason: str
+    correction: str
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedRelease:
     """A directory that contains ``etcd``, or an image."""
 
     path: str
     version: str
+    trusted: bool = True
 
 
 @dataclasses.dataclass(frozen=True)
@@ -476,6 +486,8 @@ class ObservedHost:
     firewall: t.Optional[ObservedFirewall] = None
     other_backups: t.Tuple[ObservedBackup, ...] = ()
     policy: t.Optional[ObservedPolicy] = None
+    unsafe_paths: t.Tuple[UnsafePath, ...] = ()
+    wal_neighbours: t.Tuple[str, ...] = ()
 
     @property
     def unused(self) -> bool:

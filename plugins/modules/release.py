@@ -40,6 +40,13 @@ options:
       - If the directory contains anything other than a release, the module fails without changing it.
     type: path
     required: true
+  owner:
+    description:
+      - The user of the etcd service. Root takes the parent of O(dest) over from this user before it installs a release.
+      - If any other user can change that directory, the module fails.
+    type: str
+    default: etcd
+    version_added: 1.1.0
   sources:
     description:
       - The sources to try, in this order.
@@ -221,6 +228,7 @@ def argument_spec() -> ArgumentSpec:
     own = {
         "version": {"type": "str", "required": True},
         "dest": {"type": "path", "required": True},
+        "owner": {"type": "str", "default": "etcd"},
         "sources": {"type": "list", "elements": "str", "default": list(UPSTREAM)},
         "passwords_from": {"type": "list", "elements": "str", "no_log": True},
         "checksums": {"type": "dict"},
@@ -286,6 +294,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             run=run,
             builder=GoBuilder(run=run, fetcher=fetcher, environ=os.environ, machine=machine, cache=cache),
             check_mode=module.check_mode,
+            service_user=params["owner"],
         )
         return {**_result(desired, outcome), "warnings": [*outcome.warnings, *_failures(desired, outcome)]}
 

@@ -806,6 +806,11 @@ server:
           description: The directory.
           type: str
           sample: /opt/etcd/3.6.16
+        trusted:
+          description: Whether only root can write its binaries. A run installs the release again if not.
+          type: bool
+          version_added: 1.1.0
+          sample: true
         version:
           description: The version, from the directory's name or else from the program. Empty if unknown.
           type: str
@@ -831,6 +836,32 @@ server:
           description: Its octal mode.
           type: str
           sample: "0700"
+    unsafe_paths:
+      description:
+        - The paths in and above the configuration and release directories that root relies on, but that another user
+          can change. Empty unless the module runs as root.
+      type: list
+      elements: dict
+      version_added: 1.1.0
+      contains:
+        path:
+          description: The file or directory.
+          type: str
+          sample: /etc/etcd
+        reason:
+          description: Who can change it.
+          type: str
+          sample: belongs to the user etcd
+        correction:
+          description: What a run does about it, V(take-over), V(rewrite), V(reinstall), V(move-aside) or V(refuse).
+          type: str
+          sample: take-over
+    wal_neighbours:
+      description: Some entries of other users in the parent of O(wal_dir), if that is outside the data directory.
+      type: list
+      elements: str
+      version_added: 1.1.0
+      sample: []
     user:
       description: Whether the user O(owner) exists. Always true for a Procfile.
       type: bool

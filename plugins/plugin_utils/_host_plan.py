@@ -190,7 +190,7 @@ def new_releases(
     """
     if desired.host in cluster_plan.proxies:
         return
-    present = {(item.path, item.version) for item in cluster.observed[desired.host].releases}
+    present = {(item.path, item.version) for item in cluster.observed[desired.host].releases if item.trusted}
     starts = any(step.starts for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host)
     for number, specs in enumerate((cluster.specs, *cluster.later)):
         spec = next(spec for spec in specs if spec.host == desired.host)

@@ -32,6 +32,8 @@ LAYERS = (
     "module_utils/_table",
     "module_utils/_files",
     "module_utils/_trust",
+    "module_utils/_pinned",
+    "module_utils/_locks",
     "module_utils/_waiting",
     "module_utils/_background",
     "module_utils/_log_record",

@@ -344,6 +344,18 @@ Data:
     reason: "the container of {subject} would take {directory} from others with SELinux: {others}"
     remedy: Set wal-dir in its etcd_settings to {log}.d/wal.
 
+  path-untrusted:
+    page: |
+      Another user can change the configuration directory, the release directory, a binary of etcd, or a directory above
+      them. Root reads and runs files there, so this user could become root. A run corrects
+      [what belongs to the service user](production.md#file-ownership), but not this path. Verify its content and give
+      it to root, or choose other directories. If etcd needs to write there, keep the data and the WAL apart from the
+      configuration and the binaries.
+    reason: "{path} on {subject} {problem}, so another user could replace what root reads or runs"
+    remedy: >-
+      Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` there. If etcd or others must write
+      to it, choose other directories for the configuration and the binaries.
+
   mount-missing:
     page: |
       A member is to get new data in a directory for which a file system is configured, but not mounted. The data would

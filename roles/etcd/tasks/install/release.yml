@@ -6,6 +6,7 @@
   quorum.etcd.release:
     version: "{{ __etcd_installed.version }}"
     dest: "{{ __etcd_installed.release }}"
+    owner: "{{ __etcd_plan.spec.user }}"
     sources: "{{ __etcd_installed.sources | default(__etcd_plan.spec.release_sources) }}"
     passwords_from: "{{ etcd_release_sources | quorum.etcd.typed('list') }}"
     checksums: "{{ __etcd_plan.spec.release_checksums }}"

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedPath,
     ObservedPolicy,
     ObservedRelease,
+    UnsafePath,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
@@ -720,6 +721,13 @@ CASES: dict[str, Case] = {
     ),
     "adoption-differs": Case(
         lambda: unmanaged(Scene()).set_desired(2, name="other"), {"Set etcd_name to etcd2.": desired(2)}
+    ),
+    "path-untrusted": Case(
+        lambda: Scene().change(2, unsafe_paths=(UnsafePath("/etc/etcd", "belongs to the user app", "refuse"),)),
+        {
+            "run `chown -h root: /etc/etcd`": shows(2, unsafe_paths=()),
+            "choose other directories": shows(2, unsafe_paths=()),
+        },
     ),
     "config-dir-taken": Case(
         lambda: unmanaged(Scene()).change(2, "files", unmanaged=True),

@@ -13,7 +13,6 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import os
-import tempfile
 import typing as t
 
 from ._archive.own_backups import OwnBackups
@@ -33,10 +32,11 @@ from ._duration import moment_text
 from ._errors import Refused
 from ._image_name import ImageName
 from ._restore import pack
-from ._snapshot.files import PARTIAL, Snapshot, SnapshotError, is_whole
+from ._snapshot.files import Snapshot, SnapshotError, is_whole
 from ._snapshot.programs import Programs, copied_programs
 from ._snapshot.proof import Cluster, compare_with
 from ._snapshot.server import Hash
+from ._snapshot.unprivileged import scratch_directory
 from ._version import Version
 
 _RELEASES = "/opt/etcd"  # where the role installs those that belong to no instance
@@ -76,7 +76,7 @@ def snapshot_of_moment(
     :raises Refused: it needs another release of etcd, see ``able_to_read``.
     """
     replay = replay_of(backups, cluster, moment, ids)
-    with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(file)) as temporary:
+    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replayed(
             able_to_read(programs, replay.base.version),
@@ -109,14 +109,15 @@ def able_to_read(programs: Programs, version: str) -> Programs:
     :raises Refused: that is not on this host. ``needs`` is what to install.
     """
     own, needed = Version.parse_or_none(programs.version), Version.parse_or_none(version)
-    if own is None or needed is None or own[:2] >= needed[:2]:
+    if own is None or needed is None or "/" in version or own[:2] >= needed[:2]:
         return programs
     release = _beside(programs, version)
     if release.startswith("/") and os.path.isfile(os.path.join(release, "etcd")):
-        return Programs(release)
+        return Programs(release, owner=programs.owner)
     if not release.startswith("/"):
         with contextlib.suppress(SnapshotError):
-            return Programs(copied_programs(release, os.path.dirname(os.path.dirname(programs.directory))))
+            config_dir = os.path.dirname(os.path.dirname(programs.directory))
+            return Programs(copied_programs(release, config_dir), owner=programs.owner)
     raise Refused(
         f"The moment is of etcd {version}, which {own} cannot read, and this host has no {release}.",
         remedy="Install it.",

@@ -15,7 +15,6 @@ import dataclasses
 import hashlib
 import os
 import shutil
-import tempfile
 import time
 import typing as t
 
@@ -24,16 +23,27 @@ from ._archive.replay import applied
 from ._client.client import Client
 from ._database.bolt import Database
 from ._errors import ClientError, DataError, Refused, Unavailable
-from ._files import list_directory, no_space, verify_free
+from ._files import list_directory, no_space, remove_whole, sync, verify_free
 from ._instance import datadir, wal
 from ._instance.containers import ENGINES, Engine
 from ._instance.owner import Owner, make_directory
 from ._instance.schedule import config_in
 from ._model import Clock, RunCommand, Space, size_text
-from ._snapshot.files import PARTIAL, RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
+from ._owner_files import (
+    copy_files,
+    copy_stream,
+    create_entry,
+    descriptor_path,
+    open_directory,
+    open_file,
+    pinned_directory,
+)
+from ._snapshot.directory import is_safe
+from ._snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
 from ._snapshot.programs import Programs, copied_programs
 from ._snapshot.proof import STALL, hash_of
 from ._snapshot.server import Hash
+from ._snapshot.unprivileged import Ids, scratch_directory
 
 KEY = b"/quorum.etcd/restored"
 _LOGS = 160 << 20  # bytes that etcd reserves for the log of a new member
@@ -71,15 +81,15 @@ class NewMember:
         )
 
 
-def programs_of_release(release: str, config_dir: str, run: RunCommand) -> Programs:
+def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Programs:
     """The programs of a release, a directory or an image.
 
     :raises SnapshotError: no container engine has the image.
     """
     if release.startswith("/"):
-        return Programs(release)
+        return Programs(release, owner=owner)
     ids = (Engine(name, run).image_id(release) for name in ENGINES)
-    return Programs(copied_programs(next(filter(None, ids), release), config_dir), image=release)
+    return Programs(copied_programs(next(filter(None, ids), release), config_dir), image=release, owner=owner)
 
 
 def prepare(
@@ -98,14 +108,27 @@ def prepare(
     if rehearse:
         with workplace(data_dir) as temporary:
             content = hash_of(programs, snapshot, temporary)
-    options = member.options
-    if wal_dir:
-        options = (*options, f"--wal-dir={datadir.beside(wal_dir)}")
-    programs.restore(snapshot, prepared, *options)
-    datadir.mark_restored(prepared, member.former_ids, member.former_end, datadir.known_members(data_dir))
+    with pinned_directory(prepared) as staging:
+        restored = os.path.join(staging, "data")
+        programs.restore(snapshot, restored, *member.options)
+        if wal_dir:
+            _move_wal(os.path.join(restored, "member", "wal"), datadir.beside(wal_dir))
+        os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
+        os.rmdir(restored)
+        datadir.mark_restored(staging, member.former_ids, member.former_end, datadir.known_members(data_dir))
     for prepared_path in filter(os.path.isdir, (prepared, datadir.beside(wal_dir) if wal_dir else "")):
         make_directory(prepared_path, owner)
     return content
+
+
+def _move_wal(source: str, target: str) -> None:
+    """Move the WAL of restored data to a new directory, which may be on another disk."""
+    os.makedirs(os.path.dirname(target), exist_ok=True)
+    with pinned_directory(target) as staging:
+        for name in os.listdir(source):
+            sync(shutil.move(os.path.join(source, name), os.path.join(staging, name)))
+        sync(staging)
+    os.rmdir(source)
 
 
 def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
@@ -132,12 +155,18 @@ def kept_snapshot(data_dir: str) -> str:
 
 @contextlib.contextmanager
 def workplace(data_dir: str) -> t.Iterator[str]:
-    """A directory on the disk of the data. If this process is killed, the next restore removes what is left there."""
+    """A directory on the disk of the data. If this process is killed, the next restore removes what is left there.
+
+    The service user may own the parent directory, so the path that is yielded does not lead through that parent.
+    """
     discard(data_dir, "")
     path = datadir.beside(data_dir)
-    os.makedirs(path, mode=0o700)
+    os.makedirs(os.path.dirname(path), exist_ok=True)
     try:
-        yield path
+        with pinned_directory(path) as pinned:
+            work = os.path.join(pinned, "work")  # restic refuses a target that is a link, as the pinned path is
+            os.mkdir(work, 0o700)
+            yield work
     finally:
         discard(data_dir, "")
 
@@ -145,13 +174,18 @@ def workplace(data_dir: str) -> t.Iterator[str]:
 def discard(data_dir: str, wal_dir: str) -> None:
     """Remove prepared data that is not in place."""
     for path in filter(None, (data_dir, wal_dir)):
-        shutil.rmtree(datadir.beside(path), ignore_errors=True)
+        parent, name = os.path.split(datadir.beside(path))
+        with contextlib.suppress(OSError), open_directory(parent) as directory:
+            remove_whole(os.path.join(descriptor_path(directory), name))
 
 
 def _waiting(config_dir: str, data_dir: str) -> tuple[str, str]:
-    """The cluster's name in its backups, and where the snapshot of the new data waits; empty without a schedule."""
+    """The cluster's name in its backups, and where the snapshot of the new data waits.
+
+    Both are empty without a schedule, or if another user can change the backup directory. The restore goes on.
+    """
     config = config_in(config_dir)
-    if not config:
+    if not config or not is_safe(config["directory"]):
         return "", ""
     return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
 
@@ -174,7 +208,8 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     path = os.path.join(waiting, f"{plain_name(cluster)}-{stamp_of(now)}-{plain_name(member.name)}.db")
     copy = os.path.join(waiting, "member", "snap")
     os.makedirs(copy)
-    shutil.copyfile(database, os.path.join(copy, "db"))
+    with open_file(database) as source:
+        copy_stream(source, os.path.join(copy, "db"))
     pack(waiting, path)
     with contextlib.closing(Database(path)) as content:
         revision = content.applied()[1]
@@ -232,7 +267,7 @@ def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str)
     :raises DataError: the data is incomplete, or still changes.
     :raises SnapshotError: etcd does not start with it.
     """
-    with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(file)) as temporary:
+    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         copy = os.path.join(temporary, "data")
         _copy(data_dir, wal_dir or os.path.join(data_dir, "member", "wal"), copy)
         index = wal.complete(os.path.join(copy, "member", "wal"))
@@ -250,7 +285,7 @@ def pack(data_dir: str, file: str) -> None:
             digest.update(block)
         stream.write(digest.digest())
     os.chmod(database, 0o600)
-    os.replace(database, file)
+    shutil.move(database, file)  # the scratch directory may be on another file system
 
 
 def _copy(data_dir: str, log_dir: str, copy: str) -> None:
@@ -262,8 +297,8 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
             before = os.stat(database)
             if time.time() - before.st_mtime > _SETTLE:
                 shutil.rmtree(copy, ignore_errors=True)
-                shutil.copytree(log_dir, os.path.join(copy, "member", "wal"))
-                shutil.copytree(os.path.dirname(database), os.path.join(copy, "member", "snap"))
+                copy_files(log_dir, os.path.join(copy, "member", "wal"))
+                copy_files(os.path.dirname(database), os.path.join(copy, "member", "snap"))
                 after = os.stat(database)
                 if (after.st_mtime_ns, after.st_size) == (before.st_mtime_ns, before.st_size):
                     return
@@ -329,11 +364,13 @@ def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
     names = []
     for path in paths:
         name = os.path.basename(path)
-        target = os.path.join(directory, name)
         if shutil.disk_usage(directory).free < space_for(os.path.getsize(path)):
             raise no_space(path, directory)
-        shutil.copyfile(path, target)
-        if os.geteuid() == 0:
-            os.chown(target, owner.st_uid, owner.st_gid)
+        is_root = os.geteuid() == 0
+        mode = 0o600 if is_root else 0o644
+        with open_file(path) as source, open_directory(directory) as folder, create_entry(folder, name, mode) as target:
+            shutil.copyfileobj(source, target, _BLOCK)
+            if is_root:
+                os.fchown(target.fileno(), owner.st_uid, owner.st_gid)
         names.append(name)
     return names

@@ -69,7 +69,9 @@ options:
     default: 7d
     version_added: 1.1.0
   path:
-    description: The directory for snapshots and the log.
+    description:
+      - The directory for snapshots and the log.
+      - If it belongs to O(owner), it is given to root. The module fails if any other user can change it.
     type: path
     default: /var/backups/etcd
     version_added: 1.1.0

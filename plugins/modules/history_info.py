@@ -318,7 +318,8 @@ from ..module_utils._instance.datadir import observe
 from ..module_utils._instance.schedule import Schedule
 from ..module_utils._model import RunCommand
 from ..module_utils._moment import able_to_read
-from ..module_utils._snapshot.files import PARTIAL, SnapshotError, locked
+from ..module_utils._snapshot.directory import locked, make_directory
+from ..module_utils._snapshot.files import PARTIAL, SnapshotError
 from ..module_utils._snapshot.programs import Programs, programs_of, variables_in
 
 _NICE = 10
@@ -438,7 +439,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
         log = {"cluster": params["cluster"], "ids": all_ids, **extent(kept, wanted.since, wanted.until)}
         return {**span, "log": log, "times": [seen_at(kept.chains, entry) for entry in params["entries"]]}
     own, repository = programs(params), repository_of(params, ids)
-    os.makedirs(backups, mode=0o700, exist_ok=True)
+    make_directory(backups)
     parts: list[Part] = []
     gaps = [(wanted.since, wanted.until)]
     with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:

@@ -104,6 +104,7 @@ from ..module_utils._instance.instance import (
 from ..module_utils._instance.service import Service
 from ..module_utils._restore import programs_of_release
 from ..module_utils._rollout.reconnect import reconnect
+from ..module_utils._snapshot.directory import LOCK_TIMEOUT_SECONDS
 
 
 def argument_spec() -> ArgumentSpec:
@@ -174,7 +175,7 @@ def _owner(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(module.params, "start_timeout")
-    with Files(module.params["config_dir"]).locked(make=not module.check_mode):
+    with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
         actions = reconnected(module)
     return {"changed": bool(actions), "actions": actions}
 

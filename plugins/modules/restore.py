@@ -206,6 +206,7 @@ copied:
   sample: [restore.db]
 """
 
+import contextlib
 import dataclasses
 import json
 import math
@@ -224,7 +225,7 @@ from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec
 from ..module_utils._client.keys import connected
 from ..module_utils._duration import moment_text, utc_text
 from ..module_utils._errors import InvalidInput, PermissionDenied, Refused, Unauthenticated
-from ..module_utils._files import read_text, remove_file
+from ..module_utils._files import remove_file
 from ..module_utils._identity import Identity
 from ..module_utils._instance import datadir
 from ..module_utils._instance.files import Files
@@ -233,10 +234,13 @@ from ..module_utils._instance.owner import Owner
 from ..module_utils._instance.schedule import Schedule
 from ..module_utils._model import Space, fill
 from ..module_utils._moment import snapshot_of_moment, stored_moment
+from ..module_utils._owner_files import read_file
 from ..module_utils._rollout.relay import reachable
+from ..module_utils._snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._snapshot.files import RepositoryMissing, SnapshotError
 from ..module_utils._snapshot.programs import Programs, programs_of
 from ..module_utils._snapshot.proof import Cluster
+from ..module_utils._snapshot.unprivileged import Ids, find_owner
 from ..module_utils._table import variable_option
 
 FILE = "restore.db"
@@ -330,20 +334,20 @@ def provided(module: AnsibleModule) -> Result:
         _restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
         params["backups"] = None
     with _restore.workplace(params["data_dir"]) as directory:
-        file = os.path.join(directory, FILE)
+        file, shown = os.path.join(directory, FILE), os.path.join(datadir.beside(params["data_dir"]), FILE)
         programs = _programs(module)
         if programs is None:
             module.warn("The rehearsal ends here: this host does not have all programs yet. A restore installs them.")
             return {"changed": False, "actions": []}
         result = _made(module, programs, file)
         if params["copy_to"]:
-            result.update(_handed_over(file, params["copy_to"]))
+            result["copied"] = _handed_over(file, params["copy_to"])["copied"]
         if params["keep"]:
             os.chmod(file, 0o600)  # the directory was only open to this user
             for suffix in filter(lambda suffix: os.path.exists(file + suffix), ("", _IDS)):
                 os.replace(file + suffix, kept + suffix)
             result["kept"] = kept
-        return {"changed": False, "actions": [f"read {file}"], **result}
+        return {"changed": False, "actions": [f"read {shown}"], **result}
 
 
 def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
@@ -402,13 +406,31 @@ def _programs(module: AnsibleModule) -> Programs | None:
     """The programs of the release; ``None`` if some are missing, which check mode does not install."""
     params = module.params
     try:
-        programs = _restore.programs_of_release(params["release"], params["config_dir"], module.run_command)
+        programs = _restore.programs_of_release(
+            params["release"], params["config_dir"], module.run_command, _service_ids(params)
+        )
     except SnapshotError:
         if module.check_mode:
             return None
         raise
     needed = [programs.path("etcd"), *(["restic"] if params["source"] == "restic" else [])]
     return programs if all(map(shutil.which, needed)) or not module.check_mode else None
+
+
+def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
+    """Return the IDs with which etcd and etcdutl run. A new host may have neither the service user nor its data."""
+    with contextlib.suppress(KeyError):
+        ids = owner_of(params).ids()
+        if os.geteuid() == 0 and ids[0] != 0:
+            return ids
+    return find_owner(params["data_dir"])
+
+
+def _read_former_ids(path: str) -> list[str]:
+    """Read the IDs that were stored next to a snapshot. Return an empty list if there is no such file."""
+    if not os.path.lexists(path):
+        return []
+    return t.cast("t.List[str]", json.loads(read_file(path) or b"[]"))
 
 
 def verify_age(reached: float, now: float, service: str) -> None:
@@ -448,7 +470,7 @@ def prepared(module: AnsibleModule) -> Result:
     if not params["keep"]:
         _remove(kept)  # a killed run has left it
     ids_file = f"{kept}{_IDS}" if params["keep"] else params["former_ids_file"] or ""
-    former_ids = (*params["former_ids"], *json.loads(read_text(ids_file) or "[]"))
+    former_ids = (*params["former_ids"], *_read_former_ids(ids_file))
     owner = owner_of(params)
     if module.check_mode and owner.missing():
         owner = Owner.current()
@@ -510,7 +532,7 @@ def verified(module: AnsibleModule) -> Result:
 
 def locked(module: AnsibleModule) -> t.ContextManager[None]:
     """Wait for a run that was killed: its module continues on this host, and has the same directories."""
-    return Files(module.params["config_dir"]).locked(make=not module.check_mode)
+    return Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode)
 
 
 STATES: dict[str, t.Callable[[AnsibleModule], Result]] = {

@@ -189,7 +189,8 @@ from ..module_utils._keys.restore import NAMED, Restored, Restorer, distinct, te
 from ..module_utils._model import RunCommand
 from ..module_utils._moment import snapshot_of_moment
 from ..module_utils._programs import programs_for
-from ..module_utils._snapshot.files import PARTIAL, locked
+from ..module_utils._snapshot.directory import locked
+from ..module_utils._snapshot.files import PARTIAL
 from ..module_utils._snapshot.proof import Cluster
 
 

@@ -35,7 +35,9 @@ attributes:
       - Every run takes a new snapshot.
 options:
   path:
-    description: The directory on the host. It is created for the connecting user alone.
+    description:
+      - The directory on the host. It is created for the connecting user alone.
+      - The module fails if another user can write to it or to a directory above it.
     type: path
     default: /var/backups/etcd
   cluster:
@@ -209,7 +211,8 @@ from ..module_utils._instance.schedule import report
 from ..module_utils._moment import replay_of, snapshot_of_moment
 from ..module_utils._programs import programs_for
 from ..module_utils._restore import hand_over
-from ..module_utils._snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, locked, plain_name, prune
+from ..module_utils._snapshot.directory import locked, service_user_of, verify_directory
+from ..module_utils._snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
 from ..module_utils._snapshot.programs import Programs
 from ..module_utils._snapshot.proof import Cluster, take
 from ..module_utils._snapshot.repository import note_of, storing
@@ -219,7 +222,8 @@ from ..module_utils._snapshot.restic import Restic
 def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:
     """Add a snapshot of a moment to those in the directory."""
     name = f"{plain_name(cluster)}-{stamp_of(moment)}-moment.db"
-    with locked(directory), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+    service_user = service_user_of(programs.owner)
+    with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
         file = os.path.join(temporary, name)
         ids = Cluster.known_ids(programs)
         snapshot = snapshot_of_moment(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
@@ -235,6 +239,7 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         raise InvalidInput(f"keep: {error}.") from error
     programs = programs_for(params)
     if module.check_mode:
+        verify_directory(params["path"], service_user_of(programs.owner))
         if params["moment"]:
             replay_of(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))
         return {"changed": True, "removed": []}

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._history.read import E
 from ansible_collections.quorum.etcd.plugins.module_utils._history.requests import request_of
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._restore import NewMember, place, prepare
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import locked
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.directory import locked
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import take
 from ansible_collections.quorum.etcd.plugins.modules import history_info

@@ -159,7 +159,8 @@ def test_the_repository_is_enough_after_a_restore(
     archiver.stop(signal.SIGKILL)
     shutil.rmtree(archiver.backups)
     repository = OwnBackups(Identity(), "etcd", restic, debian_program("restic"))
-    file = str(tmp_path / "restored.db")
+    (tmp_path / "fetched").mkdir()
+    file = str(tmp_path / "fetched" / "restored.db")
     stored_moment(Programs(str(release("3.6.16"))), repository, "etcd", file)
     found = content(file)
     found.pop(b"", None)  # etcdutl has added it

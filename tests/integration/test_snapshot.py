@@ -64,7 +64,7 @@ def test_a_snapshot_is_proven_and_damage_is_found(
     found = take(programs(cluster, version), str(tmp_path / "backups"), "main/one")
     assert (found.revision, found.proven, found.problem, found.version) == (revision, True, "", version)
     assert snapshots(str(tmp_path / "backups"), "main/one") == (found,)
-    assert len(list((tmp_path / "backups").iterdir())) == 2, "nothing else is left"
+    assert len(list((tmp_path / "backups").iterdir())) == 3, "nothing else is left but the lock"
 
     data = Path(found.path).read_bytes()
     for damaged in (data[:-4096], data + b"x", data[:9000] + bytes([data[9000] ^ 1]) + data[9001:]):
@@ -86,7 +86,7 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     assert proof.Cluster(programs(cluster, version)).another() in followers
     found = take(programs(cluster, version), str(tmp_path / "backups"), "etcd")
     assert (found.proven, found.problem) == (True, "")
-    assert len(list((tmp_path / "backups").iterdir())) == 2, "the second one is not kept"
+    assert len(list((tmp_path / "backups").iterdir())) == 3, "the second one is not kept"  # with the lock
 
     other = clusters(version).bootstrap(1)
     other.client().put(b"key", b"other")

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     restarted,
     role_play,
+    soak,
 )
 
 OLD, NEW = "3.6.14", "3.6.16"
@@ -133,6 +134,17 @@ def test_a_backup_is_restored_in_containers(cluster: Cluster) -> None:
     cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
     assert not cluster.site().changes
+
+
+@soak
+def test_the_sandboxed_timer_gets_the_binaries_of_the_image(cluster: Cluster) -> None:
+    cluster.site(etcd_backup_every="1d", etcd_backup_log_every=0)
+    for name in ENGINES:
+        host = cluster.hosts[name]
+        host.run("rm -rf /etc/etcd/programs; systemctl start etcd-backup")
+        assert host.run("ls /etc/etcd/programs/*/etcdutl")
+    assert any(cluster.hosts[name].run("find /var/backups/etcd -name '*.db' -mmin -2") for name in ENGINES)
+    cluster.site()
 
 
 @pytest.mark.parametrize("host", ["etcd1", "etcd2"], ids=["docker", "podman"])

@@ -33,6 +33,7 @@ from .._log_record import (
     sizes_of,
 )
 from .._log_record import frame as record
+from .._owner_files import open_file
 
 _MOST = 1 << 18  # bytes that are read at once, unless a record is longer
 _LONGEST = 1 << 30  # bytes; no record has more
@@ -93,6 +94,11 @@ def raft_snapshot(directory: str) -> tuple[str, int]:
     )
 
 
+def is_raft_snapshot_name(name: str) -> bool:
+    """Return whether etcd gives this name to a raft snapshot."""
+    return _RAFT.match(name) is not None
+
+
 def is_whole_raft_snapshot(data: bytes) -> bool:
     """Whether etcd has written all of the file of a raft snapshot."""
     snapshot = fields(data)
@@ -108,7 +114,7 @@ def beginning(log: str, index: int) -> tuple[Position, bytes]:
     names = [name for name, start in starts if start and int(start.group(1), 16) <= index + 1]
     if not names:
         raise Gap(f"{log} does not reach back to index {index}")
-    with open(os.path.join(log, names[-1]), "rb") as stream:
+    with open_file(os.path.join(log, names[-1])) as stream:
         first = _frames(stream.read(_HEAD))[:2]
     if [frame.kind for frame in first] != [CHECKSUM, METADATA]:
         raise Gap(f"{names[-1]} is not a log")
@@ -118,7 +124,7 @@ def beginning(log: str, index: int) -> tuple[Position, bytes]:
 def is_valid(log: str, position: Position) -> bool:
     """Whether the record still ends there. A crash of the machine can shorten the log."""
     try:
-        with open(os.path.join(log, position.segment), "rb") as stream:
+        with open_file(os.path.join(log, position.segment)) as stream:
             stream.seek(position.start)
             block = stream.read(position.end - position.start)
     except FileNotFoundError:
@@ -138,7 +144,7 @@ def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
     # A file is complete once there is a next one.
     following = [name for name in segment_names(log) if name > position.segment]
     try:
-        with open(os.path.join(log, position.segment), "rb", buffering=0) as stream:
+        with open_file(os.path.join(log, position.segment), buffering=0) as stream:
             block = _steady(stream, position.end)
     except FileNotFoundError:
         raise Gap(f"{position.segment} was deleted") from None

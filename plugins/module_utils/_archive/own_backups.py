@@ -15,6 +15,7 @@ import typing as t
 from .._duration import epoch_of
 from .._files import verify_free
 from .._identity import Identity, known_ids
+from .._owner_files import UnsafePathError, require_plain_tree
 from .._snapshot.files import Snapshot, SnapshotError, of_cluster, snapshots, space_for
 from .._snapshot.restic import Restic, content
 from .candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
@@ -178,6 +179,10 @@ class OwnBackups(Restic):
         os.makedirs(directory, exist_ok=True)
         verify_free(directory, space_for(size), "a restore from the restic repository")
         self._call("restore", entry, "--target", directory, "--no-lock")
+        try:
+            require_plain_tree(directory)  # any host that shares the repository can have stored links
+        except UnsafePathError as error:
+            raise SnapshotError(f"The entry {entry[:8]} of the restic repository is not a backup: {error}.") from None
 
 
 def _member_of(entry: Entry) -> str:

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
+import errno
 import itertools
 import json
 import os
@@ -29,8 +30,10 @@ import typing as t
 
 from .._database.bolt import Database
 from .._errors import DataError
-from .._files import list_directory, read_bytes, remove_file, verify_free, written_at
+from .._files import list_directory, remove_file, verify_free, write_whole, written_at
 from .._log_record import fields, number
+from .._owner_files import read_file
+from .._snapshot.directory import make_directory
 from .._snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, snapshots
 from .._snapshot.metrics import write_gauges
 from .._snapshot.program import again, back_up
@@ -228,7 +231,7 @@ class Archive:
             return "", None, b""
         if not name:
             return "", 0, b""
-        data = read_bytes(os.path.join(self._data, name))
+        data = read_file(os.path.join(self._data, name))
         return (name, index, data) if is_whole_raft_snapshot(data) else ("", None, b"")
 
 
@@ -258,6 +261,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     log, data = config.places
+    make_directory(backups)
+    make_directory(directory_of(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
     _sweep(directory_of(backups, cluster), current.member_id)
     report(config, current)  # or no alert would fire if the first piece cannot be written
@@ -324,7 +329,7 @@ def next_period(now: float, every: float, offset: float) -> float:
 
 
 def _verify_space(directory: str) -> None:
-    os.makedirs(directory, mode=0o700, exist_ok=True)
+    make_directory(directory)
     verify_free(directory, _RESERVE, "etcd beside the archived log", SnapshotError, SHORTEN)
 
 
@@ -365,6 +370,7 @@ def keep(config: Config, member_id: str) -> str:
     :raises SnapshotError: it failed.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
+    make_directory(backups)
     taken = snapshots(backups)  # of all clusters: the names of some only differ in characters that no file has
     now = time.time()
     all_chains = chains(backups, cluster)
@@ -390,8 +396,7 @@ def keep(config: Config, member_id: str) -> str:
         note = note_of(backups, cluster, config.values["config_dir"])
         with storing(repository, programs, note, metrics=config.values):
             repository.store_log(directory, member_id, seen.ids, forget=turn % _FORGET == 0)
-        with open(os.path.join(directory, _STORED + member_id), "w", encoding="utf-8"):
-            pass  # its time is reported
+        write_whole(os.path.join(directory, _STORED + member_id), "", 0o644)  # its time is reported
     return done
 
 
@@ -430,13 +435,19 @@ def main(arguments: t.Sequence[str]) -> None:
 
 
 def archive_always(config: Config, stopping: threading.Event) -> None:
-    """Archive the log until ``stopping`` is set, whatever happens to it."""
+    """Archive the log until ``stopping`` is set, whatever happens to it.
+
+    :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
+        when it started, so systemd has to start the unit again.
+    """
     told, pause = "", 0.0
     while not stopping.is_set():
         began = time.monotonic()
         try:
             archive(config, stopping)
         except (Gap, SnapshotError, OSError) as error:
+            if isinstance(error, OSError) and error.errno == errno.EROFS:
+                raise
             text = f"The log is archived anew, since {error}." if isinstance(error, Gap) else str(error)
             has_worked = time.monotonic() - began > _RETRY
             if text != told or has_worked:

@@ -17,7 +17,7 @@ import shutil
 import time
 import typing as t
 
-from .._files import read_bytes, verify_free
+from .._files import verify_free
 from .._log_record import (
     CHECKSUM,
     ENTRY,
@@ -32,11 +32,12 @@ from .._log_record import (
     message,
     number,
 )
+from .._owner_files import copy_stream, open_file, read_file
 from .._snapshot.files import CHECKSUM_SIZE, SnapshotError
 from .._snapshot.programs import Programs
 from .._snapshot.progress import IDLE_SERVER, PATIENCE, Progress
 from .._snapshot.server import Hash, TemporaryServer, serving
-from .growth import adapted, is_whole_raft_snapshot, raft_snapshot
+from .growth import adapted, is_raft_snapshot_name, is_whole_raft_snapshot, raft_snapshot
 from .pieces import Content, Piece, committed, read_content, read_piece
 
 PORTION = 32 << 20  # bytes of records, after which a portion ends. etcd needs several times as much memory
@@ -77,10 +78,13 @@ def begin(base: str, raft: Piece, data_dir: str) -> None:
     _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION)
     if base:
         copy = os.path.join(database, "db")
-        shutil.copyfile(base, copy)
+        with open_file(base) as source:
+            copy_stream(source, copy)
         os.truncate(copy, os.path.getsize(copy) - CHECKSUM_SIZE)
     content = read_content(raft.path)
     if content.raft_name:
+        if not is_raft_snapshot_name(content.raft_name):  # any host that shares the repository can have written it
+            raise SnapshotError(f"{raft.path} is damaged: {content.raft_name!r} is not the name of a raft snapshot.")
         with open(os.path.join(database, content.raft_name), "wb") as stream:
             stream.write(bytes.fromhex(content.raft_data))
 
@@ -171,12 +175,12 @@ def _has_snapshot(database: str, index: int) -> bool:
     name, reached = raft_snapshot(database)
     if reached < index or not name:
         return not index
-    return is_whole_raft_snapshot(read_bytes(os.path.join(database, name)))
+    return is_whole_raft_snapshot(read_file(os.path.join(database, name)))
 
 
 def _mark(raft: str) -> dict[int, int | bytes]:
     """What the log has about a raft snapshot: index, term, and the IDs of the members."""
-    data = read_bytes(raft) if os.path.isfile(raft) else b""
+    data = read_file(raft) if os.path.isfile(raft) else b""
     metadata = fields(message(fields(message(fields(data), 2)), 2))
     mark: dict[int, int | bytes] = {1: number(metadata.get(2)), 2: number(metadata.get(3))}
     return {**mark, 3: message(metadata, 1)} if data else mark

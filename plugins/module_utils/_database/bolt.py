@@ -18,6 +18,7 @@ import struct
 import typing as t
 
 from .._errors import DataError
+from .._owner_files import open_descriptor
 
 _MAGIC, _VERSION = 0xED0CDAED, 2
 _BRANCH, _LEAF = 1, 2
@@ -59,7 +60,7 @@ class Database:
     def __init__(self, path: str) -> None:
         self._path = path
         try:
-            self._file = os.open(path, os.O_RDONLY)
+            self._file = open_descriptor(path)
         except OSError as error:
             raise DataError(f"{path} cannot be read: {error.strerror}.") from error
         try:

@@ -20,7 +20,6 @@ import itertools
 import json
 import os
 import re
-import tempfile
 import typing as t
 
 from .._archive.growth import adapted
@@ -30,8 +29,8 @@ from .._database.bolt import Database
 from .._database.revisions import KeyRevision, revisions
 from .._log_record import Fields, number
 from .._moment import Replay
-from .._snapshot.files import PARTIAL
 from .._snapshot.programs import Programs
+from .._snapshot.unprivileged import scratch_directory
 from .._table import key_text
 from .applied import Access, Membership, State, done_by, is_decided
 from .join import Made, before, joined, keep_leases, writes
@@ -195,7 +194,7 @@ class Reader:
         """
         replay = part.replay
         programs = self._programs(replay.base.version)
-        with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=self._directory) as temporary:
+        with scratch_directory(self._directory, programs.owner) as temporary:
             data_dir = os.path.join(temporary, "data")
             begin(replay.base.path, replay.raft, data_dir)
             path = os.path.join(data_dir, "member", "snap", "db")

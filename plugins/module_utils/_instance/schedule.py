@@ -25,6 +25,7 @@ from .._envfile import parse
 from .._errors import Refused, ServiceError
 from .._files import read_text, remove_file, write_whole
 from .._model import RunCommand
+from .._snapshot.directory import make_directory, verify_directory
 from .._snapshot.files import Snapshot, SnapshotError
 from .._snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 from .._snapshot.programs import Programs, scheduled_programs
@@ -65,7 +66,7 @@ def report(snapshot: Snapshot, config_dir: str) -> None:
     """
     config = config_in(config_dir)
     if config.get("cluster") == snapshot.cluster:
-        write_metrics(config, snapshot)
+        write_metrics(config, snapshot, strict=True)
 
 
 def report_certificates(config_dir: str) -> None:
@@ -76,6 +77,19 @@ def report_certificates(config_dir: str) -> None:
     config = config_in(config_dir)
     if config:
         write_certificate_metrics(config, config_dir)
+
+
+def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
+    """Give the backup directory to root if it belongs to the service user. Return the actions.
+
+    :raises Refused: another user can change the directory.
+    """
+    directory = _noted_in(files.get("config", ""))["directory"]
+    if not directory or not verify_directory(directory, service_user):
+        return []
+    if not check_mode:
+        make_directory(directory, service_user)
+    return [f"make {directory} writable by root only"]
 
 
 def _is_own(unit_path: str) -> bool:
@@ -213,8 +227,9 @@ class Schedule:
             )
         changed = [name for name, text in files.items() if read_text(self._paths[name]) != text]
         unused = [path for name, path in self._paths.items() if name not in files and os.path.exists(path)]
+        actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
         if not changed and not unused and self._runs and not self._is_outdated():
-            return []
+            return actions
         if not check_mode:
             self._install_tool(service_user)
             # The timer is enabled last, so that the next run completes an interrupted one.
@@ -240,7 +255,7 @@ class Schedule:
                 write_whole(self._started_checksum, self._installed_checksum(), 0o644)
             self._systemctl("restart", f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
-        return [f"schedule {self._unit}"]
+        return [*actions, f"schedule {self._unit}"]
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
         """Stop the timer and remove its files and metrics. Snapshots are kept. Returns the actions."""

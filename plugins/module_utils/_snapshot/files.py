@@ -12,16 +12,18 @@ import hashlib
 import json
 import os
 import re
-import shutil
 import typing as t
 
 from .._errors import QuorumError
-from .._files import held, list_directory, move_whole, remove_file, write_whole
+from .._files import list_directory, move_whole, remove_file, write_whole
+from .._owner_files import open_file, read_file
 
 PARTIAL = ".partial-"
 RESTORED = "restored"  # a file in restored data
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
 _BLOCK = 1 << 20
+_MAX_RESTORED_BYTES = 1 << 20
+_ID = re.compile(r"\w+", re.ASCII)
 _RESERVE = 128 << 20  # bytes; a member on the same disk allocates two files of its log in advance
 DAMAGED = "{} is damaged: its checksum does not match. Use another snapshot."
 
@@ -75,7 +77,7 @@ def verify(path: str) -> None:
     digest = hashlib.sha256()
     try:
         remaining = os.path.getsize(path) - CHECKSUM_SIZE
-        with open(path, "rb") as stream:
+        with open_file(path) as stream:
             while remaining > 0:
                 block = stream.read(min(remaining, _BLOCK))
                 digest.update(block)
@@ -109,8 +111,7 @@ def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
             continue
         path = os.path.join(directory, name[: -len(".json")])
         with contextlib.suppress(OSError, ValueError, TypeError):
-            with open(f"{path}.json", encoding="utf-8") as stream:
-                snapshot = Snapshot(**{**json.load(stream), "path": path})
+            snapshot = Snapshot(**{**json.loads(read_file(f"{path}.json")), "path": path})
             if os.path.getsize(path) == snapshot.size and cluster in ("", snapshot.cluster):
                 described.append(snapshot)
     return tuple(sorted(described, key=lambda snapshot_taken: snapshot_taken.time, reverse=True))
@@ -147,11 +148,17 @@ class Restored(t.NamedTuple):
 
 
 def restored(data_dir: str) -> Restored:
-    """What is noted in a data directory; nothing if it was not restored."""
-    with contextlib.suppress(OSError, ValueError), open(os.path.join(data_dir, RESTORED), encoding="utf-8") as stream:
-        moment, *ids = stream.read().splitlines()
+    """Read the note in a data directory. It is empty if the data was not restored, or if the note is not valid.
+
+    The service user can write the note, and its IDs become part of file names and of restic's tags.
+    """
+    with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
+        moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_RESTORED_BYTES).decode().splitlines()
         more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
-        return Restored(int(moment), tuple(ids), *more)
+        note = Restored(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
+        has_end = [type(number) for number in note.end] == [int, int]
+        if has_end and isinstance(note.members, dict) and all(isinstance(url, str) for url in note.members.values()):
+            return note
     return Restored()
 
 
@@ -203,26 +210,6 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     os.chmod(snapshot.path, 0o600)
     move_whole(snapshot.path, target_path)
     return Snapshot(**json.loads(text))
-
-
-def _sweep(directory: str) -> None:
-    """Remove what a killed run has left."""
-    for name in list_directory(directory):
-        if name.startswith(PARTIAL):
-            shutil.rmtree(os.path.join(directory, name), ignore_errors=True)
-
-
-@contextlib.contextmanager
-def locked(directory: str) -> t.Iterator[None]:
-    """Only one process at a time adds a snapshot to a directory. What killed ones have left is removed.
-
-    :raises SnapshotError: there is no such directory.
-    """
-    if not os.path.isdir(directory):
-        raise SnapshotError(f"{directory} cannot be opened: No such file or directory.")
-    with held(directory):
-        _sweep(directory)
-        yield
 
 
 def plain_name(name: str) -> str:

@@ -19,10 +19,11 @@ import typing as t
 
 from .files import Snapshot, SnapshotError, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
-from .programs import Programs, end_with_parent, scheduled_programs
+from .programs import Programs, scheduled_programs
 from .proof import Cluster, take
 from .repository import note_of, storing
 from .restic import Restic, names_repository
+from .unprivileged import end_with_parent
 
 
 def main(path: str, taken: str = "") -> str:

@@ -15,8 +15,8 @@ import json
 import os
 import re
 import shutil
-import signal
 import subprocess
+import sys
 import tempfile
 import time
 import typing as t
@@ -25,6 +25,7 @@ from .._envfile import parse
 from .._files import read_text
 from .files import DAMAGED, PARTIAL, SnapshotError
 from .progress import PATIENCE, run
+from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
 
 _TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # a call, and its place in the source
 _REVISIONS = ("--bump-revision", "--mark-compacted")
@@ -33,7 +34,7 @@ _PATIENCE = "--command-timeout=15s"  # a backup should not fail since a host is 
 _ENGINE_PATIENCE = 60.0  # seconds; a container engine answers soon, unless it hangs
 _UNUSED = 86400.0  # seconds after which copied programs that nobody has used are removed
 _REPORTED = re.compile(r"etcd Version: (\S+)")
-_PR_SET_PDEATHSIG = 1
+_SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
 _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
 
@@ -44,19 +45,6 @@ def program_path(name: str, path: str | None = None) -> str:
     Empty if there is none.
     """
     return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
-
-
-def end_with_parent(owner: tuple[int, int] | None = None, by: int = signal.SIGKILL) -> None:
-    """Called in a child before it runs a program: the kernel kills it when this process ends, however that happens.
-
-    Otherwise etcd would run forever, and etcdutl would write to a directory that the next run uses. ``owner`` are the
-    IDs of the user and group to run as. They come first, since another user resets what the kernel was asked for.
-    """
-    if owner is not None:
-        os.setgroups([])
-        os.setgid(owner[1])
-        os.setuid(owner[0])
-    ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, by)
 
 
 def leave_network() -> None:
@@ -70,12 +58,18 @@ class Programs:
     """``etcd``, ``etcdctl`` and ``etcdutl`` of one release. ``environment`` has etcdctl's variables (``ETCDCTL_…``).
 
     ``data_dir`` is that of the member which they connect to, empty if that is unknown. ``image`` is the name of the one
-    that they were copied from, if any.
+    that they were copied from, if any. ``owner`` has the IDs with which etcd and etcdutl run, see ``find_owner``.
     """
 
     def __init__(
-        self, directory: str, environment: t.Mapping[str, str] | None = None, data_dir: str = "", image: str = ""
+        self,
+        directory: str,
+        environment: t.Mapping[str, str] | None = None,
+        data_dir: str = "",
+        image: str = "",
+        owner: Ids | None = None,
     ) -> None:
+        self.owner = owner or find_owner(data_dir)
         self.directory, self.data_dir, self.image = directory, data_dir, image
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
         self.connection = dict(environment or {})
@@ -102,12 +96,12 @@ class Programs:
     @property
     def version(self) -> str:
         """The version that etcd reports; empty if it does not."""
-        match = _REPORTED.search(self._run("etcd", "--version")[1])
+        match = _REPORTED.search(self._run_unprivileged("etcd", "--version")[1])
         return match.group(1) if match else ""
 
     def knows(self, value: str) -> bool:
         """Whether etcd has a value for one of its settings."""
-        _code, out, problem = self._run("etcd", "--help")
+        _code, out, problem = self._run_unprivileged("etcd", "--help")
         return value in out + problem
 
     def save(self, path: str, endpoint: str = "") -> None:
@@ -122,15 +116,28 @@ class Programs:
     def restore(self, path: str, data_dir: str, *options: str) -> None:
         """Create a data directory from a snapshot, whose checksum is verified.
 
-        Options for revisions are left out where the program is too old for them, as that of 3.4 is.
+        Options for revisions are left out where the program is too old for them, as that of 3.4 is. The parent of
+        ``data_dir`` must be private, see ``scratch_directory``.
 
         :raises SnapshotError: the snapshot is damaged, or there is no space.
         """
         program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can do it
-        call = (program, "snapshot", "restore", path, "--data-dir", data_dir)
-        code, _out, problem = self._run(*call, *options)
-        if code and "unknown flag: --bump-revision" in problem:
-            code, _out, problem = self._run(*call, *(option for option in options if not option.startswith(_REVISIONS)))
+        with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(data_dir)) as scratch:
+            output = os.path.join(scratch, "output")
+            os.mkdir(output, 0o700)
+            with contextlib.ExitStack() as stack:
+                try:
+                    source = stack.enter_context(readable_file(path, self.owner, scratch))
+                except OSError as error:
+                    raise SnapshotError(f"{path} cannot be read: {error.strerror}.") from None
+                target = stack.enter_context(lent_directory(output, self.owner))
+                call = (program, "snapshot", "restore", source.path, "--data-dir", os.path.join(target.path, "data"))
+                code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target))
+                if code and "unknown flag: --bump-revision" in problem:
+                    known = (option for option in options if not option.startswith(_REVISIONS))
+                    code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target))
+            if not code:
+                os.rename(os.path.join(output, "data"), data_dir)
         if code and re.search("sha256|missing hash", problem):
             raise SnapshotError(DAMAGED.format(path))
         if code:
@@ -138,13 +145,33 @@ class Programs:
 
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
-        try:
+        with self._reporting(name, words[0]):
             done = run([self.path(name), *words], env=variables, preexec_fn=end_with_parent)
+        return done.returncode, done.stdout, done.stderr
+
+    def _run_unprivileged(self, name: str, *words: str, shared: t.Iterable[Shared] = ()) -> tuple[int, str, str]:
+        """Run a binary as ``owner``. That user can read its environment, so it inherits no variables."""
+        with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
+            done = run(
+                [self.path(name), *words],
+                executable=binary.path,
+                env={"PATH": _USUAL_PATH},
+                cwd="/",
+                stdin=subprocess.DEVNULL,
+                pass_fds=[descriptor for each in (binary, *shared) for descriptor in each.descriptors],
+                start_new_session=True,
+                preexec_fn=lambda: end_with_parent(self.owner),
+            )
+        return done.returncode, done.stdout, done.stderr
+
+    @contextlib.contextmanager
+    def _reporting(self, name: str, subcommand: str) -> t.Iterator[None]:
+        try:
+            yield
         except OSError as error:
             raise SnapshotError(f"{self.path(name)} cannot be run: {error.strerror}.") from None
         except subprocess.TimeoutExpired:
-            raise SnapshotError(f"{name} {words[0]} did nothing for {PATIENCE:.0f} s, and was ended.") from None
-        return done.returncode, done.stdout, done.stderr
+            raise SnapshotError(f"{name} {subcommand} did nothing for {PATIENCE:.0f} s, and was ended.") from None
 
 
 def programs_of(config_dir: str) -> Programs:
@@ -185,7 +212,9 @@ def copied_programs(image: str, config_dir: str) -> str:
             os.utime(directory)
             _remove_unused(os.path.dirname(directory))
         return directory
-    os.makedirs(os.path.dirname(directory), exist_ok=True)
+    if os.environ.get(_SANDBOXED):
+        return _copy_outside_sandbox(directory, config_dir)
+    os.makedirs(os.path.dirname(directory), mode=0o755, exist_ok=True)
     for engine in filter(shutil.which, ("podman", "docker")):
         code, out = _engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
         if code:
@@ -201,6 +230,7 @@ def copied_programs(image: str, config_dir: str) -> str:
                     if not _engine(engine, "cp", f"{container}:{folder}/{name}", temporary)[0]:
                         break
             if {"etcd", "etcdctl"} <= set(os.listdir(temporary)):
+                _make_root_owned(temporary)
                 os.chmod(temporary, 0o755)
                 os.rename(temporary, directory)
                 return directory
@@ -208,6 +238,27 @@ def copied_programs(image: str, config_dir: str) -> str:
             shutil.rmtree(temporary, ignore_errors=True)
             _engine(engine, "rm", container)
     raise SnapshotError(f"The image {image} with etcd and etcdctl is not on this host.")
+
+
+def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
+    """Have systemd copy the binaries of the instance's image, because podman cannot work in a unit's sandbox.
+
+    :raises SnapshotError: the binaries were not copied.
+    """
+    tool = (sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], "copy-binaries", config_dir)
+    command = ["systemd-run", "--collect", "--property=Type=oneshot", *tool]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if not os.path.isdir(directory):
+        raise SnapshotError(f"The binaries of etcd cannot be copied from its image: {done.stderr.strip()}")
+    return directory
+
+
+def _make_root_owned(directory: str) -> None:
+    """Replace the owners and modes that copied binaries had in their image, because root runs etcdctl."""
+    for entry in os.scandir(directory):
+        if entry.is_file(follow_symlinks=False):
+            os.chown(entry.path, os.geteuid(), os.getegid())
+            os.chmod(entry.path, 0o755)
 
 
 def _remove_unused(directory: str) -> None:

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 import contextlib
+import ctypes
 import os
 import subprocess
 import time
@@ -56,11 +57,25 @@ def work_of(pid: int) -> float:
     done = 0.0
     with contextlib.suppress(OSError):  # it has ended, or belongs to another user
         done += processor_time(pid)
-        with open(f"/proc/{pid}/io", encoding="ascii") as stream:
-            counters = dict(line.split(": ") for line in stream.read().splitlines())
+        counters = dict(line.split(": ") for line in _read_io_counters(pid).splitlines())
         # Files that are mapped into memory, as databases are, only count in read_bytes.
         done += sum(int(counters[name]) for name in ("rchar", "wchar", "read_bytes")) / 1e6
     return done
+
+
+def _read_io_counters(pid: int) -> str:
+    """Read /proc/PID/io. Without CAP_SYS_PTRACE, as in the backup units, root needs the IDs of the process for that."""
+    with contextlib.suppress(PermissionError), open(f"/proc/{pid}/io", encoding="ascii") as stream:
+        return stream.read()
+    libc, status = ctypes.CDLL(None), os.stat(f"/proc/{pid}")
+    libc.setfsgid(status.st_gid)
+    libc.setfsuid(status.st_uid)
+    try:
+        with open(f"/proc/{pid}/io", encoding="ascii") as stream:
+            return stream.read()
+    finally:
+        libc.setfsuid(os.geteuid())
+        libc.setfsgid(os.getegid())
 
 
 def work_of_server(pid: int) -> float:
@@ -99,7 +114,7 @@ def run(command: t.Sequence[str], patience: float = PATIENCE, **options: t.Any) 
     """
     progress = Progress(time.monotonic(), patience)
     pipe = subprocess.PIPE
-    with subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, **options) as process:
+    with subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, errors="replace", **options) as process:
         while True:
             try:
                 out, problem = process.communicate(timeout=_PAUSE)

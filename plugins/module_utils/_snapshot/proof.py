@@ -22,9 +22,11 @@ import time
 import typing as t
 
 from .._files import verify_free
-from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, locked, plain_name, restored, verify
+from .directory import locked, make_directory, service_user_of
+from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, restored, space_for, verify
 from .programs import Programs
 from .server import Hash, serving
+from .unprivileged import scratch_directory
 
 SHORTEN = "Free space there, or shorten etcd_backup_keep."
 ATTEMPTS = 3  # if the cluster compacts its history meanwhile, the hashes cannot be compared
@@ -118,7 +120,7 @@ def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True
     :raises SnapshotError: there is no quorum or no space, or the snapshot does not have the cluster's content.
     """
     seen = Cluster(programs)
-    os.makedirs(directory, mode=0o700, exist_ok=True)
+    make_directory(directory, service_user_of(programs.owner))
     with locked(directory):
         free = verify_free(directory, seen.size + _LOGS, "the snapshot", SnapshotError, SHORTEN)
         prove = prove and free > 2 * seen.size + _LOGS
@@ -190,14 +192,12 @@ def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) ->
 
     :raises SnapshotError: it is damaged, or etcd does not start with it.
     """
-    data_dir = tempfile.mkdtemp(prefix=PARTIAL, dir=directory)
-    os.rmdir(data_dir)  # etcdutl creates it
-    try:
+    size = os.path.getsize(path) if os.path.exists(path) else 0
+    with scratch_directory(directory, programs.owner, space_for(size) + _LOGS) as scratch:
+        data_dir = os.path.join(scratch, "data")
         programs.restore(path, data_dir)
         with serving(programs, data_dir, leaderless=50) as server:
             return server.hash(revision)
-    finally:
-        shutil.rmtree(data_dir, ignore_errors=True)
 
 
 def compare_with(seen: Cluster, hashed: Hash) -> str:

@@ -15,10 +15,12 @@ import contextlib
 import hashlib
 import json
 import os
+import re
 import time
 import typing as t
 
-from .._files import write_whole
+from .._files import read_text, write_whole
+from .directory import is_safe, make_directory
 from .files import RepositoryMissing, SnapshotError, plain_name
 from .metrics import Config, remove_metrics, write_gauges
 from .programs import program_path
@@ -30,6 +32,9 @@ if t.TYPE_CHECKING:
 KEYS = "/quorum.etcd/repositories/"
 _REMEDY = f"To begin another one on purpose, run restic init, and then etcdctl del --prefix {KEYS}"
 _ELSEWHERE = "Correct the place. To begin another one there on purpose, run restic init."
+_KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
+_REPOSITORY_ID = re.compile("[0-9a-f]{64}")
+_MAX_KEYS = 200  # limits the memory that keys of clients can take
 _LOOK = 20.0  # seconds for which a repository may be silent during a run
 
 
@@ -66,12 +71,14 @@ def storing(
     :raises SnapshotError: it is not the cluster's repository.
     """
     try:
-        verify(repository, programs, begun=bool(stored(note).time), new=new)
+        identity = verify(repository, programs, begun=bool(stored(note).time), used=_used_id(note), new=new)
         yield
     except SnapshotError as error:
         _note(Stored(stored(note).time, str(error)), note, metrics)
         raise
     _note(Stored(time.time()), note, metrics)
+    if identity != _used_id(note):
+        write_whole(_id_file(note), identity, 0o600)
 
 
 def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs, *, check_mode: bool) -> str:
@@ -83,15 +90,26 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
     former, problem = stored(note), ""
     if names_repository(environment) and program_path("restic", environment.get("PATH")):
         try:
-            verify(Restic(config["cluster"], environment, silence=_LOOK), programs, begun=bool(former.time), looks=True)
+            repository = Restic(config["cluster"], environment, silence=_LOOK)
+            verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
         except SnapshotError as error:
             problem = "" if Restic.OTHER_KEY.search(str(error)) else str(error)  # several hosts are creating it
     if not check_mode:
         remove_metrics(config, "repository")
-        if former.problem or problem:
-            os.makedirs(config["directory"], mode=0o700, exist_ok=True)
+        if (former.problem or problem) and is_safe(config["directory"]):
+            make_directory(config["directory"])
             _note(Stored(former.time, problem), note, config if problem else None)
     return problem
+
+
+def _id_file(note: str) -> str:
+    directory, name = os.path.split(note)
+    return os.path.join(directory, f".{name}.id")
+
+
+def _used_id(note: str) -> str:
+    """Return the ID of the repository in which this host has last stored a backup, or an empty string."""
+    return read_text(_id_file(note))
 
 
 def _note(outcome: Stored, note: str, metrics: Config | None) -> None:
@@ -101,10 +119,16 @@ def _note(outcome: Stored, note: str, metrics: Config | None) -> None:
         write_gauges(metrics, "repository", values)
 
 
-def verify(repository: Restic, programs: Programs, *, begun: bool, new: bool = False, looks: bool = False) -> None:
+def verify(
+    repository: Restic, programs: Programs, *, begun: bool, used: str = "", new: bool = False, looks: bool = False
+) -> str:
     """Verify that a repository is the one that the cluster remembers. Only the first backup of all creates one.
 
+    Returns the ID of the repository, or an empty string if there is none yet.
+
     :param begun: whether this host has stored backups before, if only at another place.
+    :param used: the ID of the repository that this host has last used. That repository is accepted whatever the cluster
+        remembers, because clients can write the cluster's keys.
     :param looks: whether only to look, and to create and remember nothing.
     :raises SnapshotError: there is another one, or none.
     """
@@ -116,17 +140,20 @@ def verify(repository: Restic, programs: Programs, *, begun: bool, new: bool = F
         present = repository.identify()
     except RepositoryMissing as missing:
         if looks and known is None:
-            return
+            return ""
         if (begun or known != {}) and not new:
             raise SnapshotError(_missing_text(location, str(missing), known, remembered)) from None
         if looks:
-            return
+            return ""
         present = repository.create()
     if remembered not in ("", present) and not new:
+        if present == used:
+            return present
         raise SnapshotError(f"{location} has another restic repository than before: {present[:8]}. {_REMEDY}")
     if present != remembered and known is not None and not looks:
         with contextlib.suppress(SnapshotError):  # such as while the database is full
             programs.ask("put", key, present)
+    return present
 
 
 def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None, remembered: str) -> str:
@@ -140,9 +167,17 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
 
 
 def _remembered(programs: Programs) -> dict[str, str] | None:
-    """The IDs of the repositories that the cluster has, by their keys; ``None`` if no member answers."""
+    """The IDs of the repositories that the cluster has, by their keys; ``None`` if no member answers.
+
+    Clients can write these keys, too. Entries that are not in the collection's format are ignored.
+    """
     try:
-        entries = programs.ask("get", "--prefix", KEYS).get("kvs", ())
+        entries = programs.ask("get", "--prefix", KEYS, f"--limit={_MAX_KEYS}").get("kvs", ())
     except SnapshotError:
         return None
-    return {base64.b64decode(entry["key"]).decode(): base64.b64decode(entry["value"]).decode() for entry in entries}
+    pairs = ((_decode(entry.get("key", "")), _decode(entry.get("value", ""))) for entry in entries)
+    return {key: value for key, value in pairs if _KEY.fullmatch(key) and _REPOSITORY_ID.fullmatch(value)}
+
+
+def _decode(encoded: str) -> str:
+    return base64.b64decode(encoded).decode(errors="replace")

@@ -25,8 +25,9 @@ import time
 import typing as t
 
 from .files import RepositoryMissing, Snapshot, SnapshotError, least_kept, of_cluster
-from .programs import end_with_parent, program_path, reason_of
+from .programs import program_path, reason_of
 from .progress import run
+from .unprivileged import end_with_parent
 
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
 _DAY = 86400.0

@@ -16,19 +16,22 @@ import json
 import os
 import select
 import socket
+import struct
 import subprocess
 import tempfile
 import time
 import typing as t
 
 from .files import SnapshotError
-from .programs import Programs, end_with_parent, leave_network, reason_of
+from .programs import Programs, leave_network, reason_of
 from .progress import IDLE_SERVER, PATIENCE, Progress, processor_time, work_of_server
+from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
 
 # Names of sockets; etcd 3.4 only accepts those that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", "peer:0"
 _LOOK = 1.0  # seconds
-_LOG = "log"
+_LOG, _SOCKETS = "log", "sockets"
+_CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket
 _NOWHERE = "http://127.0.0.1:0"  # a proxy that does not exist
 
 
@@ -45,22 +48,26 @@ class Hash(t.NamedTuple):
 
 
 class _Local(http.client.HTTPConnection):
-    """A connection to a unix socket."""
+    """A connection to a unix socket on which the user ``uid`` listens. That user could replace it with a link."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, uid: int) -> None:
         super().__init__("localhost", timeout=PATIENCE)
-        self._path = path
+        self._path, self._uid = path, uid
 
     def connect(self) -> None:
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.settimeout(self.timeout)
         self.sock.connect(self._path)
+        credentials = self.sock.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, _CREDENTIALS.size)
+        if _CREDENTIALS.unpack(credentials)[1] != self._uid:
+            raise SnapshotError(f"{self._path} is not the socket of the temporary server.")
 
 
 class TemporaryServer:
     """An etcd that only this process can reach."""
 
-    def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes]) -> None:
+    def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int) -> None:
+        self._uid = uid
         self._place = directory
         self._process = process
         self._log = log
@@ -108,7 +115,7 @@ class TemporaryServer:
         :raises SnapshotError: it has ended.
         """
         self.verify_running()
-        with contextlib.closing(_Local(os.path.join(self._place, _PEER))) as connection:
+        with contextlib.closing(_Local(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
             connection.request("GET", path, body)
             progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
             while not select.select([connection.sock], [], [], _LOOK)[0]:
@@ -117,7 +124,7 @@ class TemporaryServer:
 
     def healthy(self) -> bool:
         """Whether it is, or has, a leader, and has applied its log."""
-        connection = _Local(os.path.join(self._place, _CLIENT))
+        connection = _Local(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
         with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(connection):
             connection.request("GET", "/health")
             return connection.getresponse().status == http.HTTPStatus.OK
@@ -136,7 +143,8 @@ def serving(
 ) -> t.Iterator[TemporaryServer]:
     """Run etcd with a data directory until the block ends. ``settings`` are its variables.
 
-    ``owner`` are the IDs of the user and group that own the data, if these are not the ones of this process.
+    A ``connected`` server uses the member's own data, and runs with the IDs of its ``owner``. Any other server uses a
+    copy in a ``scratch_directory``, which is lent to ``programs.owner``.
 
     Unless it is to be ``connected``, it cannot reach others: with a copy of a member's data, it has the ID of that
     member. They would send it what belongs to the member, and count its answers as those of the member.
@@ -146,9 +154,14 @@ def serving(
 
     :raises SnapshotError: it does not start.
     """
-    with tempfile.TemporaryDirectory(prefix="etcd-") as directory, open(os.path.join(directory, _LOG), "wb+") as log:
+    owner = owner if connected else programs.owner
+    with contextlib.ExitStack() as stack:
+        directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="etcd-"))
+        log = stack.enter_context(open(os.path.join(directory, _LOG), "wb+"))
+        binary = stack.enter_context(executable_file(programs.path("etcd"), owner))
+        data = Shared(data_dir) if connected else stack.enter_context(lent_directory(data_dir, owner))
         environment = {
-            "ETCD_DATA_DIR": data_dir,
+            "ETCD_DATA_DIR": data.path,
             # sockets in the working directory
             "ETCD_LISTEN_CLIENT_URLS": f"unix://{_CLIENT}",
             "ETCD_LISTEN_PEER_URLS": f"unix://{_PEER}",
@@ -163,8 +176,10 @@ def serving(
             **(_leaderless(leaderless) if leaderless else {}),
             **settings,
         }
+        sockets = os.path.join(directory, _SOCKETS)
+        os.mkdir(sockets, 0o700)
         if owner is not None:
-            os.chown(directory, *owner)
+            os.chown(sockets, *owner)
 
         def prepare() -> None:
             if not connected:
@@ -175,14 +190,18 @@ def serving(
 
         with subprocess.Popen(
             [programs.path("etcd")],
-            cwd=directory,
+            executable=binary.path,
+            pass_fds=(*binary.descriptors, *data.descriptors),
+            start_new_session=True,
+            cwd=sockets,
+            stdin=subprocess.DEVNULL,
             env=environment,
             stdout=log,
             stderr=log,
             preexec_fn=prepare,  # noqa: PLW1509 - no module has threads here
         ) as process:
             try:
-                server = TemporaryServer(directory, process, log)
+                server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
                 progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
                 while not server.answers():
                     server.verify_running(progress)

@@ -9,6 +9,8 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import json
+import posixpath
+import re
 import typing as t
 
 from ...module_utils._duration import seconds_of
@@ -144,6 +146,8 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     names["private_tmp"] = "false" if any(map(is_temporary, files)) else "true"
     environment = options.get("environment") or {}
     secrets = {name: str(value) for name, value in environment.items() if value not in (None, "")}
+    names["directory"] = _quote(config["directory"]).replace("$", "$$")
+    names["sandbox"] = _render_sandbox(config, secrets, private_tmp=names["private_tmp"] == "true")
     numbers = {"every": every, "keep": keep, "offset": offset, **({"log_every": log_every} if log_every else {})}
     log = {"log_service": unit_text("log.service", **names)} if log_every else {}
     return {
@@ -153,6 +157,27 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
         "service": unit_text("backup.service", **names),
         "timer": unit_text("backup.timer", calendar=calendar(every, offset), **names),
     }
+
+
+def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, str], *, private_tmp: bool) -> str:
+    """Render the directives that confine both backup units. restic needs a wider sandbox."""
+    writable = [config["directory"], config["metrics"], f"{config['config_dir']}/programs"]
+    writable += [] if private_tmp else ["/tmp", "/var/tmp"]  # noqa: S108
+    # A local repository may be below /usr or /etc. The first backup creates it, so its parent must be writable.
+    repository = posixpath.normpath(re.sub(r"\Alocal:", "", environment.get("RESTIC_REPOSITORY", "")))
+    if repository.startswith(("/usr/", "/etc/")):
+        writable.append(posixpath.dirname(repository))
+    paths = " ".join(_quote(f"-{path}") for path in writable if path.startswith("/"))
+    uses_restic = any(name in environment for name in _REPOSITORY[0])
+    variant = "backup-restic.conf" if uses_restic else "backup-local.conf"
+    return unit_text("backup-sandbox.conf", writable=paths) + unit_text(variant)
+
+
+def _quote(path: str) -> str:
+    """Quote a path as one word of a directive."""
+    for special, escaped in (("\\", "\\\\"), ('"', '\\"'), ("%", "%%"), ("\n", "\\n")):
+        path = path.replace(special, escaped)
+    return f'"{path}"'
 
 
 def digest(files: t.Mapping[str, str]) -> str:

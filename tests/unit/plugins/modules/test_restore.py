@@ -75,7 +75,7 @@ def test_runs_on_a_host_wait_for_each_other(tmp_path: Path, monkeypatch: pytest.
         with restore.locked(module):
             return True
 
-    monkeypatch.setattr(time, "monotonic", itertools.count(0, 3600).__next__)
+    monkeypatch.setattr(time, "monotonic", itertools.count(0, 600).__next__)
     with concurrent.futures.ThreadPoolExecutor(1) as threads:
         with held(str(tmp_path)):
             waiting = threads.submit(enter)
@@ -200,7 +200,7 @@ def test_what_a_killed_restore_leaves_is_removed(tmp_path: Path) -> None:
     left.mkdir(parents=True)
     with _restore.workplace(data_dir) as place:
         assert os.listdir(place) == []
-        assert os.listdir(tmp_path) == [os.path.basename(place)]
+        assert os.listdir(tmp_path) == [os.path.basename(datadir.beside(data_dir))]
     assert os.listdir(tmp_path) == []
 
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.directory import LOCK, locked
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import (
     SnapshotError,
-    _sweep,
     keep_snapshot,
     plain_name,
     prune,
@@ -136,7 +136,8 @@ def test_only_leftovers_of_killed_runs_are_removed(tmp_path: Path) -> None:
     kept = tmp_path / "etcd-20261201T000000Z-etcd2.db"
     kept.touch()
     (tmp_path / ".partial-x").mkdir()
-    _sweep(str(tmp_path))
+    with locked(str(tmp_path)):
+        (tmp_path / LOCK).unlink()
     assert list(tmp_path.iterdir()) == [kept]
 
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import base64
+import hashlib
 import time
 import typing as t
 from pathlib import Path
@@ -24,6 +25,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository i
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
 
+FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
+
 
 class Etcd:
     """The keys of a cluster, for its members' etcdctl."""
@@ -32,7 +35,7 @@ class Etcd:
         self.keys: dict[str, str] = {}
         self.answers = True
 
-    def ask(self, command: str, key: str, value: str) -> t.Any:
+    def ask(self, command: str, key: str, value: str, *_options: str) -> t.Any:
         if not self.answers:
             raise SnapshotError("etcdctl failed")
         if command == "put":
@@ -42,7 +45,10 @@ class Etcd:
         found = [pair for pair in self.keys.items() if pair[0].startswith(value)]
         return {
             "kvs": [
-                {"key": base64.b64encode(name.encode()), "value": base64.b64encode(content.encode())}
+                {
+                    "key": base64.b64encode(name.encode()),
+                    "value": base64.b64encode(content.encode(errors="surrogateescape")),
+                }
                 for name, content in found
             ]
         }
@@ -60,7 +66,7 @@ class Place:
         return self.id
 
     def create(self) -> str:
-        self.id = f"made at {self.place}"
+        self.id = hashlib.sha256(self.place.encode()).hexdigest()
         return self.id
 
 
@@ -114,11 +120,25 @@ def test_only_the_first_backup_creates_a_repository(members: list[Member]) -> No
 
 def test_another_repository_is_not_the_clusters(members: list[Member]) -> None:
     """Such as one that was made below the mount point."""
-    assert members[0].store(Place("/mnt/nas", "a"))
-    assert not members[1].store(Place("/mnt/nas", "b"))
+    assert members[0].store(Place("/mnt/nas", FIRST_ID))
+    assert not members[1].store(Place("/mnt/nas", SECOND_ID))
     assert "another restic repository" in members[1].noted.problem
     members[0].etcd.keys.clear()
-    assert members[1].store(Place("/mnt/nas", "b")), "on purpose"
+    assert members[1].store(Place("/mnt/nas", SECOND_ID)), "on purpose"
+
+
+@pytest.mark.parametrize("value", ["\udcff", "", "\x1b[2J", SECOND_ID])
+def test_values_of_clients_do_not_stop_backups(members: list[Member], value: str) -> None:
+    member, share = members[0], Place("/mnt/nas", FIRST_ID)
+    assert member.store(share)
+    (key,) = member.etcd.keys
+    member.etcd.keys.update({key: value, f"{key}/other": value})
+    assert member.store(share)
+
+
+def test_keys_of_clients_do_not_stop_the_first_backup(members: list[Member]) -> None:
+    members[0].etcd.keys["/quorum.etcd/repositories/note"] = "text"
+    assert members[0].store(Place("/mnt/nas"))
 
 
 def test_a_mistyped_place_is_not_a_new_one(members: list[Member]) -> None:
@@ -144,14 +164,15 @@ def test_no_host_creates_a_repository_while_the_cluster_has_one_elsewhere(
     as good as the right one.
     """
     first = members[0]
-    assert first.store(Place("sftp:store:/backup/etcd-prod"))
+    right = Place("sftp:store:/backup/etcd-prod")
+    assert first.store(right)
     other = Member(first.etcd, first.directory.parent / "replaced")
     other.note = note_of(str(first.directory.parent / directory), cluster, instance)
     mistyped = Place("sftp:store:/backup/etcd-prd")
     assert not other.store(mistyped)
     assert not mistyped.id
-    assert "the cluster has one at another place (made at )" in other.noted.problem
-    assert other.store(Place("sftp:store:/backup/etcd-prod", "made at sftp:store:/backup/etcd-prod"))
+    assert f"the cluster has one at another place ({right.id[:8]})" in other.noted.problem
+    assert other.store(right)
 
 
 def test_a_cluster_that_does_not_answer_may_have_a_repository(members: list[Member]) -> None:
@@ -160,7 +181,7 @@ def test_a_cluster_that_does_not_answer_may_have_a_repository(members: list[Memb
     assert not members[0].store(nothing)
     assert not nothing.id
     assert "not known whether the cluster has one" in members[0].noted.problem
-    assert members[0].store(Place("/mnt/nas", "a"))
+    assert members[0].store(Place("/mnt/nas", FIRST_ID))
 
 
 def test_a_run_says_what_backups_will_fail_with(
@@ -186,14 +207,14 @@ def test_a_run_says_what_backups_will_fail_with(
     assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
     assert problem('echo \'{"id": "a"}\'') == ""
     assert stored(note_of(config["directory"], "etcd", "etcd")) == Stored()
-    assert member.store(Place("/former", "a"))
+    assert member.store(Place("/former", FIRST_ID))
     assert "the cluster has one at another place" in problem(missing, check_mode=True)
     assert not stored(note_of(config["directory"], "etcd", "etcd")).problem
     assert set((tmp_path / "calls").read_text().split()) == {"cat"}, "nothing was created"
 
 
 def test_a_new_repository_on_purpose(members: list[Member]) -> None:
-    emptied = Place("/mnt/nas", "a")
+    emptied = Place("/mnt/nas", FIRST_ID)
     assert all(member.store(emptied) for member in members)
     emptied.id = ""
     assert not members[0].store(emptied)
@@ -202,14 +223,14 @@ def test_a_new_repository_on_purpose(members: list[Member]) -> None:
 
 
 def test_when_the_last_copy_was_made(members: list[Member]) -> None:
-    (member, _other), share = members, Place("/mnt/nas", "a")
+    (member, _other), share = members, Place("/mnt/nas", FIRST_ID)
     assert member.noted == Stored()
     assert member.store(share)
     moment = member.noted.time
     assert time.time() - 60 < moment <= time.time()
     assert f'etcd_repository_stored_timestamp_seconds{{cluster="etcd"}} {moment:.0f}\n' in member.metrics
     assert 'etcd_repository_failed{cluster="etcd"} 0\n' in member.metrics
-    share.id = "b"
+    share.id = SECOND_ID
     assert not member.store(share)
     assert member.noted.time == moment
     assert 'etcd_repository_failed{cluster="etcd"} 1\n' in member.metrics

@@ -24,7 +24,7 @@ def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
     """Both the temporary server and etcdctl."""
     code = (
         f"import sys; from {PACKAGE}.programs import Programs; from {PACKAGE}.server import serving; "
-        "programs = Programs(sys.argv[1]); "
+        "programs = Programs(sys.argv[1]); programs.owner = None; "
         "serving(programs, '').__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
     )
     for name in ("etcd", "etcdctl"):
@@ -48,7 +48,7 @@ def test_a_server_that_ends_while_it_reads_the_log(tmp_path: Path) -> None:
     with open(tmp_path / "log", "wb+") as log, subprocess.Popen(
         ["sh", "-c", "echo damaged; exit 2"], stdout=log
     ) as ended:
-        started = server.TemporaryServer(str(tmp_path), ended, log)
+        started = server.TemporaryServer(str(tmp_path), ended, log, os.geteuid())
         ended.wait()
         assert not started.healthy()
         with pytest.raises(SnapshotError, match="etcd does not start with this data: damaged"):
@@ -59,7 +59,9 @@ def test_the_kernel_ends_it_before_a_member(tmp_path: Path) -> None:
     program = tmp_path / "etcd"
     program.write_text("#!/bin/sh\ncat /proc/self/oom_score_adj\nexit 1\n")
     program.chmod(0o755)
-    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.serving(Programs(str(tmp_path)), ""):
+    data = tmp_path / "data"
+    data.mkdir()
+    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.serving(Programs(str(tmp_path)), str(data)):
         pass
 
 
@@ -94,8 +96,10 @@ def test_all_keys_are_hashed_once_however_long_that_takes(
     etcd.chmod(0o755)
     monkeypatch.setattr(server, "PATIENCE", 3.0)  # a busy machine may give a process no time for a second
     monkeypatch.setattr(server, "_LOOK", 0.1)
+    programs = Programs(str(tmp_path))
+    programs.owner = None  # the fake server writes to the test's directory
     with contextlib.ExitStack() as stack:
-        started = stack.enter_context(server.serving(Programs(str(tmp_path)), str(tmp_path)))
+        started = stack.enter_context(server.serving(programs, str(tmp_path)))
         if work != "pass":
             stack.enter_context(pytest.raises(SnapshotError, match="has done nothing"))
         assert started.hash()[:3] == (7, 1, 0)

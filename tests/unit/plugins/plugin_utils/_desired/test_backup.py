@@ -230,3 +230,15 @@ def test_remedies() -> None:
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD_FILE": "/etc/password"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD_COMMAND": "pass etcd"}),
     )
+
+
+@pytest.mark.parametrize("unit", ["service", "log_service"])
+def test_the_units_are_confined(unit: str) -> None:
+    options = {**OPTIONS, "log_every": "1m", "directory": '/srv/100% "$safe"'}
+    local = schedule(options)[unit].splitlines()
+    assert {"NoNewPrivileges=yes", "ProtectSystem=strict", "SystemCallFilter=@system-service"} <= set(local)
+    assert r'ReadWritePaths="-/srv/100%% \"$safe\"" "-/srv/metrics" "-/etc/etcd/programs"' in local
+    assert r'ExecStartPre=-+/bin/mkdir -p -m 0700 "/srv/100%% \"$$safe\""' in local
+    with_restic = schedule({**options, "environment": {"RESTIC_REPOSITORY": "/usr/local/restic/etcd"}})[unit]
+    assert "ProtectSystem=full\n" in with_restic
+    assert '"-/usr/local/restic"\n' in with_restic

@@ -10,10 +10,11 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import digest
 from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, serving, with_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of, unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, errors_of, spec
@@ -127,3 +128,10 @@ def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
     assert condition == "ExecCondition=+/bin/sh -c '/etc/etcd/away --fence; test $$? != 69'"
     assert "is-active etcd-fence ||" in watch[0], "a restart of the member restarts it, too"
     assert "! grep --quiet etcd-fence /etc/systemd/system/etcd.service ||" in watch[-1], "then it ends without a fence"
+
+
+def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:
+    fence = unit_text("fence.conf", config_dir="/etc/etcd", service="etcd")
+    released = "".join(line for line in fence.splitlines(keepends=True) if not line.startswith("  --property="))
+    assert "ProtectSystem=strict" in fence
+    assert digest(fence) == digest(released)

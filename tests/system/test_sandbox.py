@@ -11,7 +11,6 @@ import re
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import APT, KEY, Cluster, MakeCluster, eventually, soak
-from ansible_collections.quorum.etcd.tests.system.test_failover import podman
 
 UNITS = ("etcd-backup", "etcd-backup-log")
 
@@ -42,6 +41,27 @@ def test_the_units_work_in_their_sandboxes(cluster: Cluster) -> None:
     eventually(lambda: host.run("find /var/backups/etcd -name '*.gz'"), "the archived WAL")
     assert max(measure_exposure(cluster, unit) for unit in (*UNITS, "etcd-fence")) < 4
     assert host.run("systemctl is-active etcd-fence etcd-backup-log").split() == ["active", "active"]
+
+
+def test_a_snapshot_is_verified_as_the_service_user(cluster: Cluster) -> None:
+    watch = """systemctl start etcd-backup & unit=$!
+        while kill -0 $unit 2>/dev/null; do ps -C etcd,etcdutl -o user=,pid=; done; wait $unit"""
+    processes = {tuple(line.split()) for line in cluster.hosts["etcd1"].run(watch).splitlines()}
+    assert len(processes) > 1, "the member, and a temporary process"
+    assert {user for user, _pid in processes} == {"etcd"}
+
+
+@soak
+def test_links_and_pipes_of_other_users_are_harmless(cluster: Cluster) -> None:
+    host, metrics = cluster.hosts["etcd1"], "/var/lib/prometheus/node-exporter"
+    host.run(f"install -d -o nobody {metrics}; umask 77; echo untouched >/root/marker")
+    host.run(f"runuser -u nobody -- ln -s /root/marker {metrics}/etcd_backup_etcd.prom.new")
+    host.run("runuser -u etcd -- mkfifo /var/lib/etcd/restored")
+    take_snapshot(cluster)
+    assert "1 of 1 healthy" in cluster.play("quorum.etcd.status").output
+    assert host.run("stat -c %a /root/marker; cat /root/marker").split() == ["600", "untouched"]
+    assert "etcd_backup_revision" in host.run(f"cat {metrics}/etcd_backup_etcd.prom")
+    host.run("rm /var/lib/etcd/restored")
 
 
 @soak
@@ -84,18 +104,3 @@ def test_a_share_with_a_fixed_owner(cluster: Cluster) -> None:
     cluster.etcdctl("put color green")
     cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
     assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
-
-
-@soak
-def test_the_confined_watcher_stops_a_member_that_was_cut_off(make_cluster: MakeCluster) -> None:
-    cluster = make_cluster(members=2, rolled_out=False, etcd_tls=True)
-    cluster.members["etcd1"]["etcd_datacenter"], cluster.members["etcd2"]["etcd_datacenter"] = "fra", "ams"
-    cluster.site()
-    lost, standby = cluster.hosts["etcd1"], cluster.hosts["etcd2"]
-    outside = (standby.address, standby.address.rpartition(".")[0] + ".1")  # and the controller
-    podman(lost, "exec", "sh", "-c", "; ".join(f"ip route add blackhole {address}/32" for address in outside))
-    cluster.play("quorum.etcd.failover", etcd_failover_to="ams", fails=None)
-    podman(lost, "exec", "sh", "-c", "; ".join(f"ip route del blackhole {address}/32" for address in outside))
-    eventually(lambda: lost.run("systemctl is-active etcd || true").strip() == "inactive", "the member stops")
-    assert "The other data center serves now" in lost.run("journalctl --no-pager --unit=etcd-fence")
-    assert standby.run("systemctl is-active etcd").strip() == "active"

@@ -99,13 +99,13 @@ def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 
     :raises SnapshotError: the owner cannot be changed, or the user has left a link or a special file there.
     """
-    if owner is None:
-        yield Shared(os.path.abspath(path))
-        return
     with open_directory(path) as directory:
-        _change_owner(path, directory, owner, top_first=False)
+        if owner is not None:
+            _change_owner(path, directory, owner, top_first=False)
+        # Even without an owner: a server in its own user namespace cannot use the path of a pinned directory.
         yield Shared(descriptor_path(directory), (directory,))
-        _change_owner(path, directory, (os.geteuid(), os.getegid()), top_first=True)
+        if owner is not None:
+            _change_owner(path, directory, (os.geteuid(), os.getegid()), top_first=True)
 
 
 @contextlib.contextmanager

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._owner_files import pinned_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot import server
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
@@ -25,7 +26,7 @@ def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
     code = (
         f"import sys; from {PACKAGE}.programs import Programs; from {PACKAGE}.server import serving; "
         "programs = Programs(sys.argv[1]); programs.owner = None; "
-        "serving(programs, '').__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
+        "serving(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
     )
     for name in ("etcd", "etcdctl"):
         program, started = tmp_path / name, tmp_path / f"{name}.pid"
@@ -53,6 +54,18 @@ def test_a_server_that_ends_while_it_reads_the_log(tmp_path: Path) -> None:
         assert not started.healthy()
         with pytest.raises(SnapshotError, match="etcd does not start with this data: damaged"):
             started.verify_running()
+
+
+def test_a_server_of_the_current_user_reaches_a_pinned_directory(tmp_path: Path) -> None:
+    """Without root, the server has a user namespace of its own, from which it cannot use its parent's descriptors."""
+    program = tmp_path / "etcd"
+    program.write_text('#!/bin/sh\ntest -d "$ETCD_DATA_DIR" && dirname "$ETCD_DATA_DIR"\nexit 1\n')
+    program.chmod(0o755)
+    programs = Programs(str(tmp_path))
+    programs.owner = None
+    failure = pytest.raises(SnapshotError, match=r": /proc/self/fd\.$")
+    with pinned_directory(str(tmp_path / "data")) as data, failure, server.serving(programs, data):
+        pass
 
 
 def test_the_kernel_ends_it_before_a_member(tmp_path: Path) -> None:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import pwd
 import tempfile
@@ -17,6 +18,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._files import held
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot import directory
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can create files of another user")
 NOBODY = pwd.getpwnam("nobody").pw_uid
@@ -27,8 +29,23 @@ def test_a_lock_on_the_directory_stops_nothing(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
     with held(str(tmp_path)), directory.locked(str(tmp_path)):
         assert (tmp_path / directory.LOCK).stat().st_mode & 0o777 == 0o600
-        with pytest.raises(SnapshotError, match="Another process"), directory.locked(str(tmp_path)):
+
+
+def test_the_wait_for_the_lock_has_a_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
+
+    def lock() -> None:
+        with directory.locked(str(tmp_path)):
             pass
+
+    with contextlib.ExitStack() as other:
+        other.enter_context(directory.locked(str(tmp_path)))
+
+        def wait() -> None:
+            other.close()
+            lock()
+
+        tried("module_utils/_snapshot/directory.py", "Run again once it has ended.", lock, wait)
 
 
 def test_a_parent_that_all_users_can_write(tmp_path: Path) -> None:

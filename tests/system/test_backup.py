@@ -84,7 +84,7 @@ def test_secrets_are_only_where_they_belong(cluster: Cluster) -> None:
 def test_a_backup_that_fails_is_seen_and_leaves_nothing(cluster: Cluster) -> None:
     before = backups(cluster)
     for name in cluster.members:
-        cluster.host(name).run(f"mkdir -p {PLACE} && mount -t tmpfs -o size=1m tmpfs {PLACE}")
+        cluster.host(name).run(f"mkdir -p {PLACE} && mount -t tmpfs -o size=1m,mode=0700 tmpfs {PLACE}")
     try:
         failed = run_timer(cluster)
         assert len(failed) == 1

@@ -92,7 +92,7 @@ def test_a_disk_without_space_for_the_log(cluster: Cluster) -> None:
     """The cluster goes on, and the metric for an alert stays behind."""
     assert not cluster.site().changes, "the restore has started the archives that the test before has stopped"
     host = cluster.hosts["etcd1"]
-    host.run(f"mkdir -p {BACKUPS}; mount -t tmpfs -o size=100m tmpfs {BACKUPS}")
+    host.run(f"mkdir -p {BACKUPS}; mount -t tmpfs -o size=100m,mode=0700 tmpfs {BACKUPS}")
     full = time.time()
     try:
         host.run("systemctl restart etcd-backup-log")

@@ -34,6 +34,7 @@ LAYERS = (
     "module_utils/_trust",
     "module_utils/_pinned",
     "module_utils/_locks",
+    "module_utils/_owner_files",
     "module_utils/_waiting",
     "module_utils/_background",
     "module_utils/_log_record",

@@ -15,6 +15,7 @@ import typing as t
 from .._archive import program as backup
 from .._instance.away import read_options
 from .._instance.fence import guard
+from .._snapshot.programs import programs_of
 from . import drain
 
 _USAGE = """\
@@ -25,6 +26,7 @@ usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
   snapshot BACKUP_JSON           take the scheduled snapshot
   log BACKUP_JSON                archive the WAL until interrupted
   keep BACKUP_JSON MEMBER_ID     prune the WAL archive, and store it in the restic repository
+  copy-binaries CONFIG_DIR       copy the binaries of etcd from the image of a container
 """
 _EXIT_USAGE = 2
 
@@ -38,6 +40,9 @@ def main(arguments: t.Sequence[str]) -> int:
         return guard(read_options(arguments[1]), watches="--watch" in arguments)
     if subcommand in ("snapshot", "log", "keep"):
         backup.main(arguments)
+        return 0
+    if subcommand == "copy-binaries":
+        programs_of(arguments[1])
         return 0
     sys.stderr.write(_USAGE)
     return _EXIT_USAGE

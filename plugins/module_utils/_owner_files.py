@@ -2,10 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Work with files in directories that another user controls, such as the data, WAL and metrics directories.
+"""Read, create, copy and hand over files in directories that another user controls, such as the data directory.
 
-That user can replace any entry with a symbolic link or a named pipe at any time. Paths are therefore resolved one
-component at a time, through directory descriptors.
+That user can replace any entry with a symbolic link or a named pipe at any time, so ``_pinned`` resolves all paths.
 """
 
 from __future__ import annotations
@@ -17,7 +16,8 @@ import shutil
 import stat
 import typing as t
 
-_MAX_SYMLINKS = 40  # the limit of Linux
+from ._pinned import UnsafeLinkError, descriptor_path, resolve_path
+
 _READ = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY
 _CREATE = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
 _COPY_BLOCK_BYTES = 1 << 20
@@ -33,42 +33,20 @@ class UnsafePathError(OSError):
 def open_descriptor(path: str, *, directory: bool = False) -> int:
     """Open a regular file or a ``directory`` for reading, and return the descriptor.
 
-    A symbolic link is followed if it belongs to root or to the current user. Another user's link is followed only if
-    the result belongs to that user, so the link gives access to nothing new.
-
-    :raises UnsafePathError: the path has another link, or leads to another type of file.
+    :raises UnsafePathError: the path has an unsafe link, or leads to another type of file.
     :raises OSError: the path cannot be opened.
     """
-    try:
-        return _resolve_and_open(path, directory=directory)
-    except OSError as error:
-        error.filename = path  # instead of one component
-        raise
-
-
-def _resolve_and_open(path: str, *, directory: bool) -> int:
     if not path:
-        raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT))
-    remaining, links = _split(path), 0
-    link_owners: set[int] = set()
-    with _closing(os.open("/" if os.path.isabs(path) else ".", os.O_PATH)) as parent:
-        while True:
-            name = remaining.pop(0) if remaining else "."
-            with _closing(os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)) as entry:
-                status = os.fstat(entry)
-                if stat.S_ISLNK(status.st_mode):
-                    links += 1
-                    if links > _MAX_SYMLINKS:
-                        raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
-                    link_owners.add(status.st_uid)
-                    target = os.readlink("", dir_fd=entry)
-                    remaining[:0] = ["/", *_split(target)] if os.path.isabs(target) else _split(target)
-                elif remaining or (directory and name != "."):
-                    _enter(parent, name)
-                else:
-                    _require_own_links(path, status, link_owners)
-                    _require_type(path, status, directory=directory)
-                    return os.open(descriptor_path(entry), os.O_RDONLY | (os.O_DIRECTORY if directory else 0))
+        raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
+    try:
+        with _closing(resolve_path(path)) as entry:
+            _require_type(path, os.fstat(entry), directory=directory)
+            return os.open(descriptor_path(entry), os.O_RDONLY | (os.O_DIRECTORY if directory else 0))
+    except UnsafeLinkError:
+        raise UnsafePathError(path, "A symbolic link leads to a file of another user") from None
+    except OSError as error:
+        error.filename = path  # instead of the descriptor
+        raise
 
 
 def open_file(path: str, buffering: int = -1) -> t.BinaryIO:
@@ -85,11 +63,6 @@ def read_file(path: str, limit: int = -1) -> bytes:
 def open_directory(path: str) -> t.ContextManager[int]:
     """Open a directory for the ``dir_fd`` arguments of a ``with`` block. See ``open_descriptor``."""
     return _closing(open_descriptor(path, directory=True))
-
-
-def descriptor_path(descriptor: int) -> str:
-    """Return a path that leads to an open file or directory, here and in a child process that inherits it."""
-    return f"/proc/self/fd/{descriptor}"
 
 
 def open_entry(directory: int, name: str) -> t.BinaryIO:
@@ -166,7 +139,7 @@ def require_plain_tree(path: str) -> None:
 
 
 @contextlib.contextmanager
-def pinned_directory(path: str) -> t.Iterator[str]:
+def create_private_directory(path: str) -> t.Iterator[str]:
     """Create a private directory, and yield a path that leads to it even if another user renames or replaces it.
 
     The path is also valid in child processes of the same user.
@@ -182,20 +155,9 @@ def pinned_directory(path: str) -> t.Iterator[str]:
             yield f"/proc/{os.getpid()}/fd/{directory}"
 
 
-def _enter(parent: int, name: str) -> None:
-    """Point the descriptor ``parent`` to its subdirectory. With ``O_DIRECTORY``, this also triggers an automount."""
-    with _closing(os.open(name, os.O_PATH | os.O_NOFOLLOW | os.O_DIRECTORY, dir_fd=parent)) as directory:
-        os.dup2(directory, parent, inheritable=False)
-
-
 def _change_owner(descriptor: int, owner: tuple[int, int], mode: int) -> None:
     os.fchown(descriptor, *owner)
     os.fchmod(descriptor, mode)
-
-
-def _require_own_links(path: str, status: os.stat_result, link_owners: set[int]) -> None:
-    if link_owners - {0, os.geteuid(), status.st_uid}:
-        raise UnsafePathError(path, "A symbolic link leads to a file of another user")
 
 
 def _require_type(path: str, status: os.stat_result, *, directory: bool) -> None:
@@ -205,10 +167,6 @@ def _require_type(path: str, status: os.stat_result, *, directory: bool) -> None
         raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), path)
     if not directory and not stat.S_ISREG(status.st_mode):
         raise UnsafePathError(path, "Not a regular file")
-
-
-def _split(path: str) -> list[str]:
-    return [name for name in path.split("/") if name not in ("", ".")]
 
 
 @contextlib.contextmanager

@@ -35,7 +35,7 @@ def pinned_directory(path: str, *, create: bool = False) -> t.Iterator[str]:
     :param create: create the directory and its missing parents with mode 0755, whatever the umask.
     :raises OSError: the directory cannot be opened, or an unsafe link is on the way.
     """
-    descriptor = _resolve_path(path, create=create)
+    descriptor = resolve_path(path, create=create)
     try:
         if not stat.S_ISDIR(os.fstat(descriptor).st_mode):
             raise NotADirectoryError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), path)
@@ -49,7 +49,7 @@ def open_pinned(path: str, flags: int) -> int:
 
     :raises OSError: the file cannot be opened or is not regular, or an unsafe link is on the way.
     """
-    descriptor = _resolve_path(path)
+    descriptor = resolve_path(path)
     try:
         require_regular(descriptor, path)
         return os.open(descriptor_path(descriptor), flags)
@@ -74,7 +74,8 @@ def descriptor_path(descriptor: int) -> str:
     return f"/proc/self/fd/{descriptor}"
 
 
-def _resolve_path(path: str, *, create: bool = False) -> int:
+def resolve_path(path: str, *, create: bool = False) -> int:
+    """Return an ``O_PATH`` descriptor for a file or directory. See ``pinned_directory``."""
     try:
         return _resolve(os.fspath(path), None, create=create, depth=0)
     except OSError as error:

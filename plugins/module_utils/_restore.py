@@ -33,10 +33,10 @@ from ._owner_files import (
     copy_files,
     copy_stream,
     create_entry,
+    create_private_directory,
     descriptor_path,
     open_directory,
     open_file,
-    pinned_directory,
 )
 from ._snapshot.directory import is_safe
 from ._snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
@@ -108,7 +108,7 @@ def prepare(
     if rehearse:
         with workplace(data_dir) as temporary:
             content = hash_of(programs, snapshot, temporary)
-    with pinned_directory(prepared) as staging:
+    with create_private_directory(prepared) as staging:
         restored = os.path.join(staging, "data")
         programs.restore(snapshot, restored, *member.options)
         if wal_dir:
@@ -124,7 +124,7 @@ def prepare(
 def _move_wal(source: str, target: str) -> None:
     """Move the WAL of restored data to a new directory, which may be on another disk."""
     os.makedirs(os.path.dirname(target), exist_ok=True)
-    with pinned_directory(target) as staging:
+    with create_private_directory(target) as staging:
         for name in os.listdir(source):
             sync(shutil.move(os.path.join(source, name), os.path.join(staging, name)))
         sync(staging)
@@ -163,7 +163,7 @@ def workplace(data_dir: str) -> t.Iterator[str]:
     path = datadir.beside(data_dir)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     try:
-        with pinned_directory(path) as pinned:
+        with create_private_directory(path) as pinned:
             work = os.path.join(pinned, "work")  # restic refuses a target that is a link, as the pinned path is
             os.mkdir(work, 0o700)
             yield work

@@ -124,7 +124,8 @@ def ensure(
     if check_mode:
         space = disk_space(parent, needed=needed)
         warnings = () if space.free >= space.needed else (f"etcd {desired.version} may not fit: {space}.",)
-        return InstallResult(changed=True, before=before, after=None, attempts=search.find(), warnings=warnings)
+        attempts = search.find()
+        return InstallResult(True, before, None, attempts, (*warnings, *search.warnings))
     try:
         _make_trusted_parent(desired.dest, service_user)
         with held(lock_path(desired.dest)):

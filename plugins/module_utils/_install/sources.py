@@ -101,6 +101,11 @@ class SourceSearch:
         """
         return self._first(lambda get: get(""))[1]
 
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """The warnings about the source that was last found or fetched."""
+        return tuple(self._warnings)
+
     def _first(self, use: t.Callable[[_Get], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
         """The result of ``use`` for the first source for which it succeeds, and all attempts."""
         attempts: list[Attempt] = []

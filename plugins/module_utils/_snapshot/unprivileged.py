@@ -27,7 +27,8 @@ import tempfile
 import typing as t
 
 from .._files import held, list_directory, verify_free
-from .._owner_files import change_tree_owner, copy_stream, descriptor_path, open_directory, open_file
+from .._owner_files import change_tree_owner, copy_stream, open_directory, open_file
+from .._pinned import descriptor_path
 from .files import PARTIAL, SnapshotError, space_for
 
 Ids = t.Tuple[int, int]

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._owner_files import pinned_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._owner_files import create_private_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot import server
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
@@ -56,7 +56,7 @@ def test_a_server_that_ends_while_it_reads_the_log(tmp_path: Path) -> None:
             started.verify_running()
 
 
-def test_a_server_of_the_current_user_reaches_a_pinned_directory(tmp_path: Path) -> None:
+def test_a_server_of_the_current_user_reaches_a_create_private_directory(tmp_path: Path) -> None:
     """Without root, the server has a user namespace of its own, from which it cannot use its parent's descriptors."""
     program = tmp_path / "etcd"
     program.write_text('#!/bin/sh\ntest -d "$ETCD_DATA_DIR" && dirname "$ETCD_DATA_DIR"\nexit 1\n')
@@ -64,7 +64,7 @@ def test_a_server_of_the_current_user_reaches_a_pinned_directory(tmp_path: Path)
     programs = Programs(str(tmp_path))
     programs.owner = None
     failure = pytest.raises(SnapshotError, match=r": /proc/self/fd\.$")
-    with pinned_directory(str(tmp_path / "data")) as data, failure, server.serving(programs, data):
+    with create_private_directory(str(tmp_path / "data")) as data, failure, server.serving(programs, data):
         pass
 
 

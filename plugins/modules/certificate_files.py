@@ -14,6 +14,8 @@ description:
   - Creates missing private keys, and returns the public keys. Private keys never leave the host.
   - Installs certificates that were signed elsewhere for these keys.
   - Corrects the owner and the permissions of these files.
+  - As root, follows another user's symbolic link in O(path) only to a directory of that user. If another user can
+    change O(path), an existing private file of someone else is never given to O(owner).
   - Used by the role P(quorum.etcd.etcd#role) and the module M(quorum.etcd.client_certificate), which sign the
     certificates with the authorities of a cluster.
   - Requires C(openssl) or C(ssh-keygen) on the host.
@@ -74,6 +76,16 @@ options:
     description: Whether O(group) can read the private keys.
     type: bool
     default: false
+  read_only:
+    description:
+      - Whether O(owner) may only read the files, as a member of a cluster does. Root then owns the files, and O(owner)
+        reads the private keys through O(group).
+      - O(path) and its parent are given to root if they belong to O(owner). If any other user can change O(path), the
+        module fails.
+      - Has no effect unless the module runs as root.
+    type: bool
+    default: false
+    version_added: 1.1.0
   home:
     description:
       - If set and O(owner) does not exist, a system user with this home directory is created.
@@ -119,16 +131,15 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._argspec import ArgumentSpec, run_module
 from ..module_utils._errors import InvalidInput
-from ..module_utils._instance.files import Files
 from ..module_utils._instance.key_directory import KeyDirectory
 from ..module_utils._instance.owner import Owner
 from ..module_utils._instance.schedule import report_certificates
+from ..module_utils._trust import find_untrusted
 
 
-def act(module: AnsibleModule) -> dict[str, t.Any]:
-    params = module.params
-    certificates = [*params["files"], *params["read"]]
-    for name in (*params["keys"], *certificates, *params["absent"]):
+def validate_files(params: t.Mapping[str, t.Any]) -> None:
+    """Verify that all names are below the directory, and that all certificates are strings."""
+    for name in (*params["keys"], *params["files"], *params["read"], *params["absent"]):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
             raise InvalidInput(
                 f"{name!r} is not the name of a file below {params['path']}.", remedy="Use one such as etcd/ca.crt."
@@ -136,6 +147,12 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     for name, text in params["files"].items():
         if not isinstance(text, str):
             raise InvalidInput(f"files: The content of {name} is not text.", remedy="Use certificates as PEM text.")
+
+
+def act(module: AnsibleModule) -> dict[str, t.Any]:
+    params = module.params
+    validate_files(params)
+    certificates = [*params["files"], *params["read"]]
     current, group = Owner.current(), params["group"] or ""
     owner = Owner.named(params["owner"], group) if params["owner"] else Owner(current.user, group or current.group)
     if owner.unprivileged and (owner.user != current.user or group not in ("", current.group)):
@@ -153,11 +170,19 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             raise InvalidInput(
                 f"The user {owner.user} or the group {owner.group} does not exist.", remedy="Create them."
             )
+    read_only = params["read_only"] and not owner.unprivileged
     directory = KeyDirectory(
-        params["path"], owner, module.run_command, group_reads=params["group_reads"], dry=module.check_mode
+        params["path"],
+        Owner(current.user, owner.group) if read_only else owner,
+        module.run_command,
+        group_reads=params["group_reads"] or (read_only and owner.user != current.user),
+        dry=module.check_mode,
     )
     keys = [f"{name}.key" for name in params["keys"]]
-    with Files(params["path"], dry=module.check_mode).locked(make=bool(keys or params["files"])):
+    if read_only:
+        actions += [f"make {path} writable by root only" for path in directory.reclaim(owner.user)]
+        certificates += directory.managed_names()
+    with directory.locked(create=bool(keys or params["files"])):
         if params["files"] and params["authorities"] is not None:
             directory.refuse_concurrent_changes(params["authorities"], first=params["first"])
         actions += [f"correct the access to {name}" for name in directory.correct_access([*keys, *certificates])]
@@ -167,8 +192,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         actions += [f"write {name}" for name in directory.write(params["files"])]
         actions += [f"remove {name}" for name in directory.remove(params["absent"])]
     if params["files"] and not module.check_mode:
+        config_dir = os.path.dirname(params["path"])
         with contextlib.suppress(OSError):  # the timer writes them again
-            report_certificates(os.path.dirname(params["path"]))
+            # An application that owns this directory could otherwise tell root where to write.
+            if owner.unprivileged or find_untrusted(config_dir) is None:
+                report_certificates(config_dir)
     existing = [name for name in params["keys"] if name not in created or not module.check_mode]
     public_keys = directory.public_keys(existing)
     return {"changed": bool(actions), "actions": actions, "public_keys": public_keys, "texts": texts}
@@ -186,6 +214,7 @@ def main() -> None:
         "owner": {"type": "str"},
         "group": {"type": "str"},
         "group_reads": {"type": "bool", "default": False},
+        "read_only": {"type": "bool", "default": False},
         "home": {"type": "path"},
     }
     run_module(act, ArgumentSpec(own))

@@ -35,7 +35,9 @@ options:
       - If the variable O(quorum.etcd.etcd#role:main:etcd_tls_authorities) is set, the texts in it are used instead.
     type: str
   path:
-    description: The directory of the files on the host. It is created if it is missing.
+    description:
+      - The directory of the files on the host. It is created if it is missing.
+      - A symbolic link that root does not own is followed only to a directory of the link's owner.
     type: str
     required: true
   file:

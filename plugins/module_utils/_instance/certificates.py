@@ -7,15 +7,18 @@
 from __future__ import annotations
 
 import dataclasses
+import errno
 import os
 import pwd
+import re
 import ssl
 import stat
 import typing as t
 
 from .._files import list_directory, read_text
 from .._model import ObservedCertificate
-from .environment import TLS, is_managed
+from .._trust import find_untrusted
+from .environment import TLS, is_authority, is_managed
 from .owner import Owner
 
 # --- Whether the system user of a server can read files that belong to others ---
@@ -96,6 +99,9 @@ _SETTINGS = (
 _NOT_PLAIN = "not a plain text file in PEM format, as etcd needs it"
 # A bundle of public authorities is longer, and of no interest.
 _LONGEST = 32768
+# The controller compares the collection's own CA files by content, and they include all accepted CAs.
+_LONGEST_OWN_CA_FILE = 1 << 20
+_PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
 
 
 def observed_certificates(
@@ -107,8 +113,7 @@ def observed_certificates(
     """Those that servers with these environments use, and those in the instance's own directory.
 
     :param on_host: returns the path on this host for one of the server's settings.
-    :param owner: the user that must own the files of that directory, and be able to read all others; ``None`` if
-        it is yet to be created.
+    :param owner: the user that must be able to read the files; ``None`` if it is yet to be created.
     """
     settings: dict[str, list[str]] = {}
     keys: dict[str, str] = {}
@@ -145,32 +150,74 @@ def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 
 
-def _with_access(certificate: ObservedCertificate, key: str, owner: Reader | None) -> ObservedCertificate:
-    """Add the problem that a file does not have the owner and mode that it gets from the collection."""
-    if certificate.problem or owner is None:
+def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | None) -> ObservedCertificate:
+    """Add what is wrong with the owner and mode of one of the collection's files, and of its key.
+
+    A file that the server cannot read is a ``problem``. Whether the group of a key is the server's group is left to
+    the controller, which has the variables.
+    """
+    if certificate.problem:
         return certificate
-    for path, mode in ((certificate.path, 0o644), (key, 0o600)):
-        status = os.stat(path) if path else None
-        if status is not None and (status.st_uid, stat.S_IMODE(status.st_mode)) != (owner.uid, mode):
+    statuses = {path: os.stat(path) for path in (certificate.path, key) if path}
+    if key and statuses[key].st_mode & stat.S_IRGRP:
+        certificate = dataclasses.replace(certificate, key_group=Owner.of(statuses[key]).group)
+    if reader is None:
+        return certificate
+    for path, status in statuses.items():
+        is_owner = reader.uid in (0, status.st_uid)
+        needed = stat.S_IRUSR if is_owner else stat.S_IRGRP if path == key else stat.S_IROTH
+        if not status.st_mode & needed:
             return dataclasses.replace(certificate, problem=f"has a wrong owner or mode ({path})")
-    return certificate
+    return dataclasses.replace(certificate, unsafe=_find_unsafe_access(statuses, key, reader))
+
+
+def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, reader: Reader) -> str:
+    """Return how these files or their directory differ from what the collection sets up, or an empty string."""
+    is_root = os.geteuid() == 0
+    key_mode = 0o640 if is_root and reader.uid != 0 else 0o600
+    for path, status in statuses.items():
+        untrusted = find_untrusted(os.path.dirname(path)) if is_root else None
+        if untrusted is not None:
+            return f"{untrusted.path} {untrusted.reason}"
+        if status.st_uid != (0 if is_root else reader.uid):
+            return f"{path} belongs to the user {Owner.of(status).user}"
+        if stat.S_IMODE(status.st_mode) != (key_mode if path == key else 0o644):
+            return f"{path} has the mode {stat.S_IMODE(status.st_mode):04o}"
+    return ""
 
 
 def _observed(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
+    longest = _LONGEST_OWN_CA_FILE if is_authority(path) else _LONGEST
     try:
-        with open(path, encoding="utf-8", errors="replace") as file:
-            text = file.read(_LONGEST + 1)
+        text = _read_regular(path, longest + 1)
     except OSError as error:
         return ObservedCertificate(path, "", settings, f"cannot be read: {error.strerror or error}")
     problem = "" if is_plain(text) or not settings else f"is {_NOT_PLAIN} (openssl x509 converts it)"
     if key and not problem:
         problem = _problem(path, key)
-    return ObservedCertificate(path, text if len(text) <= _LONGEST else "", settings, problem)
+    return ObservedCertificate(path, _public_part(text) if len(text) <= longest else "", settings, problem)
+
+
+def _read_regular(path: str, length: int) -> str:
+    """Return the beginning of a regular file, without waiting for a named pipe."""
+    with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), encoding="utf-8", errors="replace") as file:
+        if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
+            raise OSError(errno.EINVAL, "it is not a regular file")
+        return file.read(length)
+
+
+def _public_part(text: str) -> str:
+    """Return a file's text without private keys, which some tools keep in the same file as the certificate.
+
+    A mark remains in their place, so that the text differs from a file without them.
+    """
+    return _PRIVATE_KEY.sub("(private key)", text)
 
 
 def _problem(certificate: str, key: str) -> str:
     """Why etcd could not use the pair; empty if nothing is wrong."""
     try:
+        _read_regular(key, 0)  # OpenSSL would wait for a named pipe
         # The empty password keeps OpenSSL from asking for one on the terminal.
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
     except ssl.SSLError as error:

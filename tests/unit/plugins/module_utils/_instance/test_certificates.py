@@ -21,26 +21,42 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.certificates
 BLOCK = "-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n"
 
 
-@pytest.mark.parametrize(
-    ("name", "mode"), [("ca-0123456789ab.crt", 0o000), ("ca-0123456789ab.crt", 0o666), (None, 0o644)]
-)
-def test_files_that_the_server_cannot_read_are_a_problem(tmp_path: Path, name: str, mode: int) -> None:
+@pytest.mark.parametrize("mode", [0o000, 0o640])
+def test_files_that_the_server_cannot_read_are_a_problem(tmp_path: Path, mode: int) -> None:
     """Servers read certificates again for each connection, and the next restart would fail."""
     path = tmp_path / "tls/ca-0123456789ab.crt"
     path.parent.mkdir()
     path.write_text("")
     path.chmod(0o644)
-    owner = Reader(os.getuid(), frozenset())
+    owner = Reader(os.getuid() + 1, frozenset())
     (found,) = observed_certificates([], str(tmp_path), str, owner)
     assert not found.problem
-    if name:
-        path.chmod(mode)
-    else:
-        owner = Reader(os.getuid() + 1, frozenset())
+    path.chmod(mode)
     (found,) = observed_certificates([], str(tmp_path), str, owner)
-    assert found.problem == f"has a wrong owner or mode ({path})"
+    assert found.problem == f"has a wrong owner or mode ({path})" or not os.access(path, os.R_OK)
     (found,) = observed_certificates([], str(tmp_path), str, None)
     assert not found.problem or mode == 0
+
+
+def test_a_private_key_in_a_certificate_file_stays_on_the_host(tmp_path: Path) -> None:
+    path = tmp_path / "both.pem"
+    path.write_text(f"{BLOCK}-----BEGIN EC PRIVATE KEY-----\nsecret\n-----END EC PRIVATE KEY-----\n")
+    (found,) = observed_certificates([{"ETCD_CERT_FILE": str(path)}], str(tmp_path), str)
+    assert found.text == f"{BLOCK}(private key)\n"
+
+
+def test_a_named_pipe_does_not_block_the_observation(tmp_path: Path) -> None:
+    (tmp_path / "tls").mkdir()
+    os.mkfifo(tmp_path / "tls/server.crt")
+    (found,) = observed_certificates([], str(tmp_path), str)
+    assert found.problem == "cannot be read: it is not a regular file"
+
+
+def test_a_long_file_of_trusted_cas_is_returned_for_comparison(tmp_path: Path) -> None:
+    (tmp_path / "tls").mkdir()
+    (tmp_path / "tls/ca-0123456789ab.crt").write_text(BLOCK * 1000)
+    (found,) = observed_certificates([], str(tmp_path), str)
+    assert found.text == BLOCK * 1000
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,11 @@ says whose a directory is, and a cluster whose name is taken gets one beside it,
 directory that somebody has chosen belongs to all clusters for which it was chosen.
 
 Whoever has the authorities of a cluster can use it, and a cluster with other ones rejects its applications. So neither
-is guessed. The first line that fits decides:
+is guessed.
+
+Hosts can report any ID, address or CA file, so they only choose among the directories that the inventory ties to the
+cluster most closely (``NamedCluster.ties_to``). Without any tie, a host needs a certificate from the directory for its
+address in the inventory. Within these limits, the first line that fits decides:
 
     what is known                                                    the authorities in the directory are
     a member shows one of the recorded IDs, or accepts them          its own
@@ -37,8 +41,9 @@ import typing as t
 
 from ..module_utils._address import host_of
 from ..module_utils._errors import InvalidInput, Refused
-from ..module_utils._files import held, list_directory, read_text, write_whole
+from ..module_utils._files import list_directory, read_text, write_whole
 from ..module_utils._identity import Identity, known_ids
+from ..module_utils._instance.directory_lock import locked_directory
 from ..module_utils._model import decode, encode
 from ..module_utils._snapshot.files import snapshots
 from ._inventory_dir import HIDDEN, existing, unmoved
@@ -49,10 +54,14 @@ OWNER = "cluster.json"
 
 @dataclasses.dataclass(frozen=True)
 class NamedCluster(Identity):
-    """A cluster with its name, and the names of the inventory files that have its hosts."""
+    """A cluster with its name, and the names of the inventory files that have its hosts.
+
+    ``configured`` are the ``addresses`` that come from the inventory and not from hosts. They are not recorded.
+    """
 
     cluster: str = ""
     inventories: tuple[str, ...] = ()
+    configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
 
     def __str__(self) -> str:
         return f"{', '.join(self.members)} (at {', '.join(self.addresses)}; {', '.join(self.inventories) or 'no file'})"
@@ -64,6 +73,22 @@ class NamedCluster(Identity):
     def meets(self, owner: NamedCluster) -> bool:
         """Whether members have common addresses, at which only one cluster can be."""
         return not set(self.addresses).isdisjoint(owner.addresses)
+
+    @property
+    def inventory_addresses(self) -> tuple[str, ...]:
+        """The addresses that no host can influence; all addresses if the inventory has none."""
+        return self.configured or self.addresses
+
+    def ties_to(self, owner: NamedCluster | None, directory: str) -> int:
+        """Count what the inventory itself has in common with a directory's owner: an address, and the inventory file.
+
+        The file counts together with the cluster's name, and not in a copy of the project.
+        """
+        if owner is None:
+            return 0
+        has_address = not set(self.inventory_addresses).isdisjoint(owner.addresses)
+        has_file = self.cluster == owner.cluster and not set(self.inventories).isdisjoint(owner.inventories)
+        return has_address + (has_file and is_original(directory) is not False)
 
     def is_neighbour(self, owner: NamedCluster, directory: str) -> bool:
         """Whether another inventory beside this one has the hosts of the owner."""
@@ -112,27 +137,43 @@ def own_directory(
     restored: Identity | None = None,
     is_used: t.Callable[[str], bool] = lambda _directory: False,
     asks: bool = True,
+    signs: bool = False,
 ) -> tuple[str, str]:
     """The directory of a cluster, whose default is ``path``. If that is another cluster's, but has the authority of
     this one, it is returned besides.
 
-    :param accepts: whether the members accept the authority in a directory.
+    :param accepts: whether the members accept the CA in a directory, and have a certificate from it.
     :param restored: whose snapshot the cluster gets, if its machines are new.
     :param is_used: whether a run has made authorities in a directory.
     :param asks: whether to refuse what cannot be decided. Otherwise, the directory counts as the cluster's.
+    :param signs: whether the directory's keys will sign for the hosts. Their reports alone are then not enough.
     :raises InvalidInput: it cannot be decided whose a directory is.
     """
-    if not is_default(path, cluster) or _has_id(cluster, owner_of(path)):
+    if not is_default(path, cluster):
         return path, ""
     owners = _owners_beside(path)
-    for directory, owner in owners.items():
-        if _has_id(cluster, owner):
-            return directory, ""
-    for directory, owner in owners.items():
-        if (owner is None or cluster.is_owner(owner, directory) is not False) and accepts(directory):
-            return directory, ""
+    ties = {directory: cluster.ties_to(owner, directory) for directory, owner in owners.items()}
+    closest = max(ties.values())
+
+    def is_credible(directory: str) -> bool:
+        return ties[directory] == closest and (closest > 0 or not signs or accepts(directory))
+
+    def answer_for(directory: str, owner: NamedCluster) -> bool | None:
+        if (cluster.has_id(owner) or cluster.meets(owner)) and not is_credible(directory):
+            return False if closest else None
+        return _is_own(cluster, owner, restored, directory)
+
+    by_id = (directory for directory, owner in owners.items() if _has_id(cluster, owner))
+    by_ca = (
+        directory
+        for directory, owner in owners.items()
+        if (owner is None or cluster.is_owner(owner, directory) is not False) and accepts(directory)
+    )
+    reported = next(filter(is_credible, itertools.chain(by_id, by_ca)), "")
+    if reported:
+        return reported, ""
     answers = {
-        directory: _is_own(cluster, owner, restored, directory)
+        directory: answer_for(directory, owner)
         for directory, owner in owners.items()
         if owner and owner.cluster == cluster.cluster
     }
@@ -166,8 +207,10 @@ def _is_own(cluster: NamedCluster, owner: NamedCluster, restored: Identity | Non
 def _is_unrecorded_own(path: str, cluster: NamedCluster, restored: Identity | None, *, is_used: bool) -> bool | None:
     """Whether a cluster can have a directory that does not say whose it is, as released versions have left it."""
     hosts = {host_of(url) for url in _environment(path).get("ETCDCTL_ENDPOINTS", "").split(",") if url}
-    if not (hosts or is_used) or not hosts.isdisjoint(map(host_of, cluster.addresses)):
+    if not (hosts or is_used) or not hosts.isdisjoint(map(host_of, cluster.inventory_addresses)):
         return True
+    if not hosts.isdisjoint(map(host_of, cluster.addresses)):
+        return None
     if restored and (_is_of_released_version(restored) or not hosts.isdisjoint(map(host_of, restored.addresses))):
         return None if is_original(path) is False else True
     return False if cluster.ids else None
@@ -268,7 +311,8 @@ def give(path: str, cluster: NamedCluster) -> None:
     if not is_default(path, cluster):
         return
     for directory, owner in _owners_beside(path).items():
-        if directory != path and owner and (cluster.has_id(owner) or cluster.meets(owner)):
+        is_claimed = owner is not None and (cluster.has_id(owner) or cluster.meets(owner))
+        if directory != path and is_claimed and cluster.ties_to(owner, directory):
             with contextlib.suppress(OSError), _changing(directory) as own:
                 os.unlink(os.path.join(own, OWNER))
     present = owner_of(path)
@@ -285,7 +329,7 @@ def _changing(path: str) -> t.Iterator[str]:
     """
     with unmoved(path) as directory:
         os.makedirs(directory, mode=0o700, exist_ok=True)
-        with held(directory):
+        with locked_directory(directory):
             yield directory
 
 
@@ -303,7 +347,8 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
 
 def text_of(owner: NamedCluster) -> str:
     """What the file of an owner contains."""
-    return json.dumps(encode(owner), indent=1) + "\n"
+    recorded = {name: value for name, value in encode(owner).items() if name != "configured"}
+    return json.dumps(recorded, indent=1) + "\n"
 
 
 def _owners_beside(path: str) -> dict[str, NamedCluster | None]:

@@ -13,11 +13,13 @@ import dataclasses
 import datetime as dt
 import typing as t
 
+from ..module_utils._address import bracketed, is_host
+from ..module_utils._identity import peer_addresses
 from ..module_utils._model import Desired, fill
 from ._clusters import is_complete, refuse
 from ._desired.backup import check_timers
 from ._desired.member import desired_member
-from ._desired.tls import NONE, TlsChange, next_change
+from ._desired.tls import NONE, TlsChange, inventory_address, next_change
 from ._desired.validate_cluster import check_steps
 from ._desired.variables import MemberSpec, identity_of
 from ._host_plan import Cluster
@@ -27,6 +29,7 @@ from ._planner.refusals import Refusals
 from ._planner.steps import plan_steps
 from ._tls.cluster import trusted_by_members
 from ._tls.directory import CLIENTS, Directory
+from ._tls.evidence import is_certified
 from ._tls.operator import command_of, urls_from_here, write_operator_files
 from ._tls.own import check_own
 from ._tls.secure import Secured, connected, secure
@@ -83,7 +86,9 @@ def prepare_tls(
     if secured.update is not None and cluster_plan.turns and not check_mode:
         claim(spec.tls_dir, cluster.owner, complete=complete)  # first, as authorities of nobody are not taken
         directory.apply(secured.update, now)
+        notes += secured.update_notes
         secured, cluster_plan = secured_and_planned()
+    notes += secured.update_notes
     return dataclasses.replace(secured, notes=(*notes, *secured.notes)), cluster_plan, directory
 
 
@@ -149,7 +154,14 @@ def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster
     """
     spec = cluster.specs[0]
     identity = dataclasses.asdict(identity_of(cluster.specs, cluster.observed))
-    owner = NamedCluster(**identity, cluster=cluster.name, inventories=tuple(sorted(inventories)))
+    configured = peer_addresses(
+        f"http://{bracketed(inventory_address(member))}:{member.peer_port}"
+        for member in cluster.specs
+        if is_host(inventory_address(member))
+    )
+    owner = NamedCluster(
+        **identity, cluster=cluster.name, inventories=tuple(sorted(inventories)), configured=configured
+    )
     if cluster.operation not in (BACKUP, RESTORE):
         return cluster._replace(owner=owner)
     authorities = own_directory(spec.tls_dir, owner, asks=False)[0]
@@ -170,7 +182,15 @@ def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, che
     accepted = trusted_by_members(cluster.specs, cluster.observed).get(CLIENTS, ())
     restored = cluster.source.identity if restores else None
     own = own_authorities(
-        spec.tls_dir, cluster.owner, accepted, open_directory, restored=restored, check_mode=check_mode
+        spec.tls_dir,
+        cluster.owner,
+        accepted,
+        open_directory,
+        is_certified=lambda authorities: any(
+            is_certified(member, cluster.observed[member.host], authorities) for member in cluster.specs
+        ),
+        restored=restored,
+        check_mode=check_mode,
     )
     changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": spec.tls_new_authority or own.replaces}
     specs = tuple(dataclasses.replace(member_spec, **changes) for member_spec in cluster.specs)

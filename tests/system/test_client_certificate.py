@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, HostCommandError, MakeCluster, restarted
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, HostCommandError, MakeCluster, restarted, soak
 
 APPLICATION = "/etc/app/etcd"
 MEMBER = "/etc/etcd/tls"
@@ -62,4 +62,26 @@ def test_lost_certificates_are_replaced_without_a_restart(cluster: Cluster) -> N
     cluster.hosts["etcd1"].run(f"rm {MEMBER}/server.crt; echo x > {MEMBER}/peer.crt")
     cluster.site()
     assert not restarted(before, cluster.servers())
+    assert not cluster.site().changes
+
+
+def test_the_service_only_reads_its_files_and_an_altered_ca_file_is_repaired(cluster: Cluster) -> None:
+    host, before = cluster.hosts["etcd1"], cluster.servers()
+    trusted = host.run("sed -n 's/^ETCD_TRUSTED_CA_FILE=//p' /etc/etcd/etcd.env").strip().strip("\"'")
+    genuine = host.run(f"cat {trusted}")
+    # As released versions have left the files, and what their owner could do.
+    host.run(f"chown -R etcd: {MEMBER}; chmod 600 {MEMBER}/*.key; cat {MEMBER}/peer.crt >> {trusted}")
+    output = cluster.site().output
+    assert f"repairs {trusted}" in output
+    assert f"corrects the access: {MEMBER} belongs to the user etcd" in output
+    assert host.run(f"cat {trusted}") == genuine
+    assert not host.run(f"runuser -u etcd -- find {MEMBER} -writable -o ! -readable -o ! -user root")
+    assert not restarted(before, cluster.servers())
+
+
+@soak
+def test_the_group_of_the_service_changes(cluster: Cluster) -> None:
+    cluster.variables["etcd_group"] = "keepers"
+    cluster.site()
+    assert cluster.hosts["etcd1"].run(f"stat --format='%U:%G %a' {MEMBER}/server.key") == "root:keepers 640\n"
     assert not cluster.site().changes

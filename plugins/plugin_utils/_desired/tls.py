@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._address import certificate_name, ip_of, is_loopback
+from ...module_utils._address import certificate_name, ip_of, is_host, is_loopback
 from ...module_utils._instance import environment as _environment
 from ...module_utils._model import ObservedHost, ValidationError
 from .errors import invalid
@@ -123,6 +123,14 @@ def environment_of(observed: ObservedHost) -> t.Mapping[str, str]:
 def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
     """Whether a server has certificates of the collection."""
     return _environment.is_managed(environment, spec.config_dir.rstrip("/"))
+
+
+def inventory_address(spec: MemberSpec) -> str:
+    """Return the address by which the inventory identifies a host.
+
+    By default, the host itself reports ``etcd_address``, so that counts only if Ansible has no address for the host.
+    """
+    return spec.reached_at if is_host(spec.reached_at) and not is_loopback(spec.reached_at) else spec.address
 
 
 def _accepts_anybody(environment: t.Mapping[str, str]) -> bool:

@@ -26,7 +26,7 @@ with contextlib.suppress(ImportError):  # ansible-core brings it; tools that onl
     from cryptography import x509
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
     from cryptography.hazmat.primitives import hashes, serialization
-    from cryptography.hazmat.primitives.asymmetric import ec, ed25519
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
     from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
     # A turn asks for the same one for each host, and to check an RSA key takes as long as to sign with it.
@@ -171,7 +171,10 @@ def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
 
     :raises ValueError: there is none, or one cannot be read.
     """
-    loaded = tuple(x509.load_pem_x509_certificate(block.encode()) for block in _PEM.findall(text))
+    try:
+        loaded = tuple(x509.load_pem_x509_certificate(block.encode()) for block in _PEM.findall(text))
+    except x509.InvalidVersion as error:
+        raise ValueError(str(error)) from error
     if not loaded:
         raise ValueError("there is no certificate in PEM format")
     return loaded
@@ -276,8 +279,8 @@ def replacement_reason(
     invalid = validity_problem(certificate, now)
     if invalid:
         return invalid
-    if not is_issuer(authority, certificate):
-        is_kept = any(is_issuer(kept, certificate) for kept in keeps)
+    if not (is_issuer(authority, certificate) and has_issued(authority, text)):
+        is_kept = any(has_issued(kept, text) for kept in keeps)
         return "" if is_kept else "is of another authority"
     missing = sorted({str(ip_of(name) or name) for name in names} - names_of(certificate))
     if missing:
@@ -351,15 +354,42 @@ def issuer_name(text: str) -> str:
 
 
 def has_issued(authority: x509.Certificate, text: str) -> bool:
-    """Whether the authority signed the first certificate in a text."""
+    """Return whether the signature of the first certificate in a text verifies against the CA."""
     try:
         certificate = read_certificates(text)[0]
-        if not hasattr(certificate, "verify_directly_issued_by"):  # since version 40 of cryptography
-            return is_issuer(authority, certificate)
-        certificate.verify_directly_issued_by(authority)
-    except (ValueError, TypeError, InvalidSignature):
+        if hasattr(certificate, "verify_directly_issued_by"):  # since version 40 of cryptography
+            certificate.verify_directly_issued_by(authority)
+        else:
+            _verify_signature(authority, certificate)
+    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
         return False
     return True
+
+
+def _verify_signature(authority: x509.Certificate, certificate: x509.Certificate) -> None:
+    """Verify a signature with the kinds of keys that etcd supports.
+
+    :raises InvalidSignature: the CA has not signed the certificate.
+    """
+    key, digest = authority.public_key(), certificate.signature_hash_algorithm
+    signed = (certificate.signature, certificate.tbs_certificate_bytes)
+    if certificate.issuer != authority.subject:
+        raise InvalidSignature
+    if isinstance(key, ed25519.Ed25519PublicKey):
+        key.verify(*signed)
+    elif isinstance(key, ec.EllipticCurvePublicKey) and digest is not None:
+        key.verify(*signed, ec.ECDSA(digest))
+    elif isinstance(key, rsa.RSAPublicKey) and digest is not None:
+        key.verify(*signed, padding.PKCS1v15(), digest)
+    else:
+        raise InvalidSignature
+
+
+def is_for_servers(certificate: x509.Certificate) -> bool:
+    """Return whether a server can present the certificate. The certificates of applications are for clients only."""
+    usages = extension_of(certificate, x509.ExtendedKeyUsage)
+    serving = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
+    return usages is None or not serving.isdisjoint(usages)
 
 
 def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:

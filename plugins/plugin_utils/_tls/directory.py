@@ -28,9 +28,10 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._errors import InvalidInput, Refused
-from ...module_utils._files import held, names_in, sync, write_whole
+from ...module_utils._files import names_in, sync, write_whole
 from ...module_utils._instance.certificates import is_plain
-from .._compat import Vault, is_extra_variable, is_vault_data, run_vault
+from ...module_utils._instance.directory_lock import LOCK_FILE, locked_directory
+from .._compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
 from .._desired.errors import fatal
 from .._desired.parse import to_dict
 from .._inventory_dir import existing, unmoved
@@ -71,7 +72,12 @@ class Trust:
         """Digest of the certificates. File names contain it, so other certificates are another setting, and are rolled
         out.
         """
-        return hashlib.sha256(self.text.encode()).hexdigest()[:12]
+        return digest_of(self.text)
+
+
+def digest_of(text: str) -> str:
+    """Return the digest that a CA file with this content has in its name."""
+    return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:12]
 
 
 Trusts = t.Dict[str, Trust]
@@ -236,7 +242,7 @@ class Directory:
         plain = {name: text for name in names for text in [self.read(name)] if text}
         if plain:
             with self._locked():
-                self._write({name: self._vault.encrypt(text).decode() for name, text in plain.items()})
+                self._write({name: self._encrypt(text) for name, text in plain.items()})
         return bool(plain)
 
     def copy_to(self, path: str, owner: str) -> None:
@@ -249,7 +255,7 @@ class Directory:
                 return
             temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_NEW}")
             shutil.rmtree(temporary, ignore_errors=True)
-            shutil.copytree(self.path, temporary, ignore=shutil.ignore_patterns("operator.*", "etcdctl.env"))
+            shutil.copytree(self.path, temporary, ignore=shutil.ignore_patterns("operator.*", "etcdctl.env", LOCK_FILE))
             write_whole(os.path.join(temporary, OWNER), owner, 0o644)
             os.sync()
             os.rename(temporary, path)
@@ -314,10 +320,10 @@ class Directory:
         return {**texts, **self._authority_texts(kind, authority)}
 
     def _renewed_texts(self, kind: str, now: dt.datetime) -> dict[str, str]:
-        """Further authorities in the file stay accepted."""
+        """Return the renewed certificate of a CA. Its key stays, and further CAs in the file stay accepted."""
         others = self._issuers(kind)[0][1:]
-        texts = self._authority_texts(kind, certificates.renewed(self._authority(kind, now), now))
-        return {**texts, f"{kind}.crt": "".join((texts[f"{kind}.crt"], *map(certificates.to_pem, others)))}
+        renewed = certificates.renewed(self._authority(kind, now), now)
+        return {f"{kind}.crt": "".join(map(certificates.to_pem, (renewed.certificate, *others)))}
 
     @staticmethod
     def _is_old(authority: x509.Certificate, now: dt.datetime) -> bool:
@@ -330,8 +336,24 @@ class Directory:
     def _authority_texts(self, kind: str, authority: certificates.Authority) -> dict[str, str]:
         own, key = certificates.write_authority(authority)
         if self.encrypts:
-            key = self._vault.encrypt(key).decode()
+            key = self._encrypt(key)
         return {f"{kind}.crt": own, f"{kind}.key": key}
+
+    def _encrypt(self, text: str) -> str:
+        """Encrypt a key with the vault identity that ``ansible-vault encrypt`` would use.
+
+        :raises InvalidInput: the run has several identities and none is chosen, or it lacks the chosen identity.
+        """
+        secrets = dict(reversed(self._vault.secrets))
+        chosen = ansible_setting("DEFAULT_VAULT_ENCRYPT_IDENTITY") or (next(iter(secrets)) if len(secrets) == 1 else "")
+        if chosen not in secrets:
+            raise InvalidInput(
+                f"The keys in {self.path} are to be encrypted, and none of this run's vault identities "
+                f"({', '.join(sorted(map(str, secrets)))}) is chosen for that.",
+                remedy="Name one of them in ANSIBLE_VAULT_ENCRYPT_IDENTITY, or as vault_encrypt_identity in "
+                "ansible.cfg.",
+            )
+        return str(self._vault.encrypt(text, secrets[chosen], vault_id=chosen).decode())
 
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
         """Write all of these files, or none. The caller has locked the directory. An empty file is removed."""
@@ -372,7 +394,8 @@ class Directory:
         """The inode of each file. It changes when a file is replaced."""
         try:
             with os.scandir(self.path) as entries:
-                return {entry.name: entry.inode() for entry in entries if not entry.name.startswith(f"{_NEW}.")}
+                lasting = (entry for entry in entries if not entry.name.startswith((f"{_NEW}.", LOCK_FILE)))
+                return {entry.name: entry.inode() for entry in lasting}
         except FileNotFoundError:
             return {}
 
@@ -396,7 +419,7 @@ class Directory:
             with contextlib.ExitStack() as stack:
                 path = stack.enter_context(unmoved(self._path))
                 os.makedirs(path, mode=0o700, exist_ok=True)
-                stack.enter_context(held(path))
+                stack.enter_context(locked_directory(path))
                 for name in os.listdir(path):
                     if name.startswith(f"{_NEW}."):
                         shutil.rmtree(os.path.join(path, name))

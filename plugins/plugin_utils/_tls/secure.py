@@ -20,8 +20,10 @@ from .._desired.tls import TlsChange, environment_of, is_managed
 from .._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from .._planner.refusals import Refusals
 from . import certificates
-from .cluster import LEAVES, Needed, names_of, needed, trusted_by_members, trusted_everywhere
+from .cluster import LEAVES, Needed, needed, previous_user, trusted_by_members, trusted_everywhere
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
+from .evidence import TrustedFile, agreed_authorities, trusted_files
+from .names import Names, certificate_names
 from .own import SOON, matches
 from .unmanaged import former_certificates, refuse_rejected_certificates, refuse_split_pairs
 
@@ -30,6 +32,7 @@ from .unmanaged import former_certificates, refuse_rejected_certificates, refuse
 class Secured:
     """``specs`` with their connections. ``update`` is what must change in the directory before the plan is carried out;
     the rest shows it as if that were done. ``notes`` are for the user. ``unfinished``: the change takes another plan.
+    ``update_notes`` name the CAs that the update takes from members.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -37,6 +40,7 @@ class Secured:
     update: Update | None = None
     notes: tuple[str, ...] = ()
     unfinished: bool = False
+    update_notes: tuple[str, ...] = ()
 
 
 def secure(
@@ -89,11 +93,17 @@ def _secured(
     renews: bool,
 ) -> Secured:
     cluster, trusts = specs[0].cluster, directory.trusts()
-    trusted = trusted_by_members(specs, observed)
-    replaced_peers = _replaced_peers(trusted, trusts)
+    trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
+    unknown_peers = _unknown_peers(trusted, trusts)
+    agreed_peers = set(agreed_authorities(files.get(PEERS, ())))
+    replaced_peers = "".join(
+        text for text in unknown_peers if agreed_peers >= set(certificates.read_certificates(text))
+    )
+    # A member without peers needs no transition from one CA for peers to another.
+    is_explained = bool(replaced_peers or (unknown_peers and complete and len(specs) == 1))
     adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown(trusted, trusts)
     is_unknown = _has_unknown(trusted, trusts) or (trusted and trusts is None)
-    if is_unknown and not adopts and not replaced_peers and (trusts is not None or not new_authority):
+    if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
         _refuse_authority("the members accept", trusts, directory, refusals)
     if not new_authority and not trusted and is_begun_elsewhere(specs, observed, trusts):
         _refuse_authority("the hosts have the files of", trusts, directory, refusals)
@@ -101,20 +111,21 @@ def _secured(
     is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
     former = tuple(former_certificates(specs, observed))
     refuse_split_pairs(specs, former, refusals)
-    _refuse_required_names(specs, observed, refusals)
     update = Update(
         cluster,
         replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
         adopt=adopts,
-        trusted={kind: "".join(texts) for kind, texts in trusted.items()},
+        trusted={kind: _previous_authorities(files[kind]) for kind in files},
         former_peer=next((certificate.text for certificate in former if certificate.kind == PEERS), ""),
         replaced_peers=replaced_peers,
     )
-    directory_after = directory
+    directory_after, trusts_before = directory, trusts
     renewal = renews and trusts is not None and directory.needs_renewal(trusts, now)
     if trusts is None or update.replace or adopts or replaced_peers or renewal:
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
+    taken_over = _taken_over(update, trusts_before, trusts)
+    _refuse_required_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
     certificates_needed = needed(specs, observed, trusts, now, complete=complete, renews=renews)
@@ -126,7 +137,7 @@ def _secured(
     signers = [directory_after.authority(kind, now).certificate for kind in certificates_needed.signers]
     for signer in signers:
         for spec in specs:
-            certificates.check_names(signer, sorted(names_of(spec, observed[spec.host], specs)[1]))
+            certificates.check_names(signer, sorted(certificates_needed.names[spec.host].signed))
     if signers:
         valid_from = max(now - certificates.EARLIER, *map(certificates.not_before, signers))
         _refuse_other_clocks(observed, now, valid_from, refusals)
@@ -144,7 +155,10 @@ def _secured(
             )
     after = connected(specs, change, trusts)
     needed_update = None if directory_after is directory else update
-    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished)
+    update_notes = tuple(
+        f"members go on trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
+    )
+    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes)
 
 
 def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
@@ -181,11 +195,14 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
     used = {*environment.values(), *observed.running.values(), *(observed.files.environment or {}).values()}
     authorities = [path.rpartition("/")[2] for path in _authorities_on(spec, observed)]
     stale = [name for name in authorities if f"{directory}/{name}" not in used]
+    running_user = previous_user(spec, observed)
     options = {
         "path": directory,
         "keys": sorted(LEAVES),
         "absent": [] if observed.files.previous or observed.files.proxy else stale,
-        "owner": spec.user,
+        "owner": running_user or spec.user,
+        "read_only": not running_user,
+        "group_reads": bool(running_user),
         "group": spec.group,
         "home": spec.data_dir if spec.user else "",
         "first": observed.files.environment is None and observed.files.bootstrap is None,
@@ -248,9 +265,10 @@ def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, r
         refusals.refuse("authority-missing/join", ", ".join(joining))
 
 
-def _refuse_required_names(specs: Specs, observed: ObservedHosts, refusals: Refusals) -> None:
+def _refuse_required_names(
+    specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names], refusals: Refusals
+) -> None:
     """Refuse certificates without the names that members require of each other, by their settings now or then."""
-    certificate_names = [names_of(spec, observed[spec.host], specs)[1] for spec in specs]
     for spec in specs if len(specs) > 1 else ():
         running = environment_of(observed[spec.host])
         former = {} if is_managed(spec, running) else running
@@ -259,7 +277,7 @@ def _refuse_required_names(specs: Specs, observed: ObservedHosts, refusals: Refu
             if environment.get("ETCD_PEER_CERT_ALLOWED_CN"):
                 name, code = "peer-cert-allowed-cn", "variable-invalid/common-name"
             elif any(hostnames) and not all(
-                any(matches(hostname, names) for hostname in hostnames) for names in certificate_names
+                any(matches(hostname, own.signed) for hostname in hostnames) for own in names.values()
             ):
                 name, code = "peer-cert-allowed-hostname", "variable-invalid/hostname"
             else:
@@ -269,15 +287,39 @@ def _refuse_required_names(specs: Specs, observed: ObservedHosts, refusals: Refu
     refusals.raise_if_any()
 
 
-def _replaced_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> str:
-    """The authorities that members have among themselves, if another cluster has replaced them in a common directory.
+def _unknown_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
+    """Return the members' files with CAs for peers that another cluster may have replaced in a common directory.
 
-    That has all authorities for clients, so it is not another cluster's, and no older copy.
+    Such a directory has all of the members' CAs for clients, unlike another cluster's directory or an older copy.
     """
     clients = "".join(trusted.get(CLIENTS, ()))
     if trusts is None or not clients or not all(_known_authorities(clients, trusts)):
-        return ""
-    return "".join(text for text in trusted[PEERS] if not _is_known(text, trusts))
+        return []
+    return [text for text in trusted[PEERS] if not _is_known(text, trusts)]
+
+
+def _previous_authorities(files: t.Sequence[TrustedFile]) -> str:
+    """Return the CAs that members keep trusting if the user replaces CAs that the directory does not have.
+
+    These are the CAs that most members agree on. Without any, as with a single member, the user's request covers what
+    the members report, and the plan shows it.
+    """
+    reported = [file for file in files if file.is_intact] or files
+    authorities = agreed_authorities(files) or [
+        authority for file in reported for authority in certificates.readable_certificates(file.text)
+    ]
+    return "".join(map(certificates.to_pem, dict.fromkeys(authorities)))
+
+
+def _taken_over(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
+    """Describe the CAs that an update copies from members into the directory."""
+    reported = "".join((*update.trusted.values(), update.replaced_peers))
+    previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
+    return [
+        ascii(certificates.read_certificates(text)[0].subject.rfc4514_string())
+        for text in previous
+        if text in reported and not _is_known(text, before)
+    ]
 
 
 def _has_unknown(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:

@@ -22,6 +22,9 @@ from .._owner import NamedCluster, free_directory, give, is_default, own_directo
 from . import certificates
 from .directory import CLIENTS, Directory, Trust
 
+if t.TYPE_CHECKING:
+    from cryptography import x509
+
 _ALL_NEW = (
     "the certificate authorities of the restored cluster are not beside the inventory, so all its applications need "
     "new certificates, from {path}. If you have the former directory, run with -e etcd_tls_dir=DIRECTORY "
@@ -51,6 +54,7 @@ def own_authorities(
     accepted: t.Iterable[str],
     open_directory: t.Callable[[str], Directory],
     *,
+    is_certified: t.Callable[[t.Sequence[x509.Certificate]], bool],
     restored: Identity | None = None,
     check_mode: bool,
 ) -> OwnAuthorities:
@@ -58,6 +62,7 @@ def own_authorities(
 
     :param path: the directory by the variables.
     :param accepted: the files with the authorities that members accept from clients.
+    :param is_certified: whether one of some CAs has signed a member's certificate for its address in the inventory.
     :param restored: whose snapshot the cluster gets, if one is restored.
     :raises InvalidInput: it cannot be decided whose a directory is.
     """
@@ -79,7 +84,9 @@ def own_authorities(
 
     def accepts(directory: str) -> bool:
         trust = _trust(open_directory(directory)) if known_to_members else None
-        return trust is not None and _has(known_to_members, trust)
+        if trust is None or not _has(known_to_members, trust):
+            return False
+        return chosen is not None or is_certified((trust.authority, *trust.previous))
 
     def is_used(directory: str) -> bool:
         with contextlib.suppress(InvalidInput):
@@ -87,7 +94,7 @@ def own_authorities(
             return any(certificates.is_generated(trust.authority) for trust in trusts.values())
         return True
 
-    target, shared = own_directory(path, cluster, accepts, restored=restored, is_used=is_used)
+    target, shared = own_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
     if target == path:
         return OwnAuthorities(path, note=note_on(path))
     if shared and not check_mode:

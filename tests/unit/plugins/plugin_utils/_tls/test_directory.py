@@ -211,7 +211,7 @@ def test_new_authorities_survive_a_power_failure(tmp_path: Path, monkeypatch: py
     synced: list[set[str]] = []
     monkeypatch.setattr(f"{Directory.__module__}.sync", lambda path: synced.append(set(os.listdir(path))))
     directory = created(tmp_path)
-    assert synced[-1] == set(os.listdir(directory.path)) >= {"ca.key", "peer-ca.key"}
+    assert synced[-1] - {".lock"} == set(os.listdir(directory.path)) >= {"ca.key", "peer-ca.key"}
 
 
 def test_keys_are_encrypted_with_the_vault_password_of_the_run(tmp_path: Path) -> None:

@@ -43,8 +43,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates impo
     make_key,
     write_authority,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import names_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, PEERS, Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.names import certificate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import Secured, host_files, secure, sign_for
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.test_certificates import (
     CA,
@@ -94,7 +94,8 @@ class Cluster:
             environment = self.environments[spec.host]
             running = bool(environment)
             certificates = (
-                ObservedCertificate(f"/etc/etcd/tls/{name}", text) for name, text in self.files[spec.host].items()
+                ObservedCertificate(f"/etc/etcd/tls/{name}", text, ("cert-file",) if name == "server.crt" else ())
+                for name, text in self.files[spec.host].items()
             )
             found[spec.host] = ObservedHost(
                 nonce=spec.host,
@@ -167,7 +168,7 @@ class Cluster:
     def certify(self, planned: Secured, host: str, leaves: t.Sequence[str]) -> None:
         spec = next(spec for spec in planned.specs if spec.host == host)
         digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
-        names = [spec.address, "localhost", "127.0.0.1", "::1", *spec.tls_names]
+        names = sorted(planned.needed.names[host].signed)
         sign = sign_for(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
         files = sign(self.keys[host])
         for name in host_files(spec, self.observe()[host], desired_member(spec).environment).get("absent", []):
@@ -383,7 +384,10 @@ def test_certificates_that_are_lost_come_first(cluster: Cluster, text: str | Non
 def test_another_name(cluster: Cluster) -> None:
     cluster.run()
     cluster.set(tls_names=("etcd.example.com",))
-    assert cluster.plan().needed.reasons["etcd1"] == "server.crt is not valid for etcd.example.com"
+    assert (
+        cluster.plan().needed.reasons["etcd1"]
+        == "server.crt is not valid for etcd.example.com; adds the names etcd.example.com"
+    )
     assert cluster.run() == [set()]
 
 
@@ -583,8 +587,8 @@ def test_names_are_in_the_certificate_or_refused(cluster: Cluster) -> None:
     cluster.run()
     cluster.set(tls_names=("*.example.com", "Bücher.example", "2001:DB8::0:1"))
     planned = cluster.plan()
-    names, all_names = names_of(planned.specs[0], cluster.observe()["etcd1"], planned.specs)
-    assert {"*.example.com", "xn--bcher-kva.example", "2001:db8::1"} <= names <= all_names
+    names = planned.needed.names["etcd1"]
+    assert {"*.example.com", "xn--bcher-kva.example", "2001:db8::1"} <= names.required <= names.signed
     assert "xn--bcher-kva.example" in planned.needed.reasons["etcd1"]
     assert not list(check_tls(planned.specs[0]))
 
@@ -606,7 +610,8 @@ def test_a_certificate_has_all_addresses_that_its_member_listens_on(
     system = dataclasses.replace(
         observed.system, addresses=("10.9.0.1", "2001:db8::1", "2001:db8::feed"), temporary=("2001:db8::feed",)
     )
-    required, _names = names_of(cluster.specs[0], dataclasses.replace(observed, system=system), cluster.specs)
+    hosts = {**cluster.observe(), "etcd1": dataclasses.replace(observed, system=system)}
+    required = certificate_names(cluster.specs, hosts, cluster.directory.trusts() or {})["etcd1"].required
     assert sorted(required & {*system.addresses}) == missing
 
 

@@ -16,6 +16,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
+from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import Cluster as HostsOfCluster
@@ -25,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._secured_plan import w
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates, shared
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import trusted_by_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, Directory, directory_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.evidence import is_certified
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.test_secure import NOW, Cluster
 
@@ -39,7 +41,12 @@ class Neighbour(Cluster):
 
     def own(self, *, check_mode: bool = False) -> shared.OwnAuthorities:
         accepted = trusted_by_members(self.specs, self.observe()).get(CLIENTS, ())
-        return shared.own_authorities(self.default, self.owner, accepted, Directory, check_mode=check_mode)
+        return shared.own_authorities(
+            self.default, self.owner, accepted, Directory, is_certified=self.is_certified, check_mode=check_mode
+        )
+
+    def is_certified(self, authorities: t.Sequence[x509.Certificate]) -> bool:
+        return any(is_certified(spec, self.observe()[spec.host], authorities) for spec in self.specs)
 
     def site(self) -> tuple[list[set[str]], str]:
         """What members change, and the note."""
@@ -198,12 +205,22 @@ def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, not
     named = place in ("named", "new")
     path = f"{default}-2" if place == "new" else str(default)
     open_directory = functools.partial(Directory, is_chosen=named)
-    own = shared.own_authorities(path, blank, (), open_directory, restored=former.owner, check_mode=False)
+    own = shared.own_authorities(
+        path,
+        blank,
+        (),
+        open_directory,
+        is_certified=lambda _authorities: False,
+        restored=former.owner,
+        check_mode=False,
+    )
     assert own.path == path
     assert note in own.note
     if named:
         assert owner_of(path) == blank, "which later runs find by that"
-        again = shared.own_authorities(str(default), blank, (), Directory, check_mode=False)
+        again = shared.own_authorities(
+            str(default), blank, (), Directory, is_certified=lambda _authorities: False, check_mode=False
+        )
         assert again == shared.OwnAuthorities(path)
 
 

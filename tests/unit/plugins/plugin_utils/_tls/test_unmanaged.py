@@ -21,7 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import Observed
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import names_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import PEERS
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.test_secure import NOW, YEAR, Cluster
 
@@ -61,7 +60,9 @@ class FormerCluster(Cluster):
         self.authority = authority_with(rsa_key())
         self.texts = {
             spec.host: {
-                "server.crt": certificates.sign(self.authority, self.keys[spec.host]["server"], ["lb.test"], NOW),
+                "server.crt": certificates.sign(
+                    self.authority, self.keys[spec.host]["server"], ["lb.test", spec.address], NOW
+                ),
                 "ca.crt": certificates.to_pem(self.authority.certificate),
             }
             for spec in self.specs
@@ -154,8 +155,11 @@ def test_authorities_with_any_key_and_any_identifier_can_sign_and_be_renewed(tmp
 
 def test_the_names_of_the_former_certificates_are_kept(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
-    required, names = names_of(cluster.specs[0], cluster.observe()["etcd1"], cluster.specs)
-    assert "lb.test" in names - required
+    cluster.hand_over(cluster.authority, "ca")
+    planned = cluster.plan()
+    names = planned.needed.names["etcd1"]
+    assert "lb.test" in names.signed - names.required
+    assert planned.needed.reasons["etcd1"].endswith("adds the names 10.0.0.1, etcd1, lb.test")
 
 
 @pytest.mark.long

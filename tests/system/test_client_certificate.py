@@ -75,7 +75,21 @@ def test_the_service_only_reads_its_files_and_an_altered_ca_file_is_repaired(clu
     assert f"repairs {trusted}" in output
     assert f"corrects the access: {MEMBER} belongs to the user etcd" in output
     assert host.run(f"cat {trusted}") == genuine
-    assert not host.run(f"runuser -u etcd -- find {MEMBER} -writable -o ! -readable -o ! -user root")
+    assert not host.run(f"cd /; runuser -u etcd -- find {MEMBER} -writable -o ! -readable -o ! -user root")
+    assert not restarted(before, cluster.servers())
+
+
+@soak
+def test_a_forged_certificate_and_a_foreign_ca_for_peers_are_replaced(cluster: Cluster) -> None:
+    host, before = cluster.hosts["etcd1"], cluster.servers()
+    host.run(
+        f"cd {MEMBER}; openssl req -x509 -key server.key -subj /CN=x -addext 'subjectAltName=DNS:*.example.org'"
+        " -out server.crt; for file in peer-ca-*.crt; do cat server.crt > $file; done"
+    )
+    forged = host.run(f"cat {MEMBER}/server.crt")
+    assert "omits *.example.org" in cluster.site().output
+    assert "example.org" not in host.run(f"openssl x509 -in {MEMBER}/server.crt -noout -text")
+    assert not any(forged in path.read_text() for path in Path(cluster.variables["etcd_tls_dir"]).iterdir())
     assert not restarted(before, cluster.servers())
 
 

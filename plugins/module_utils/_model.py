@@ -408,6 +408,8 @@ class ObservedCertificate:
     settings: t.Tuple[str, ...] = ()
     problem: str = ""
     obstacle: str = ""
+    unsafe: str = ""
+    key_group: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

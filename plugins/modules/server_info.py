@@ -790,6 +790,16 @@ server:
           type: str
           version_added: 1.1.0
           sample: ""
+        unsafe:
+          description: What is wrong with the owner or mode of a file that the collection manages, or of its directory.
+          type: str
+          version_added: 1.1.0
+          sample: /etc/etcd/tls/server.crt belongs to the user etcd
+        key_group:
+          description: The group that can read the private key, if the collection manages the file.
+          type: str
+          version_added: 1.1.0
+          sample: etcd
     package:
       description:
         - The available version of etcd in O(package). Empty if it is unknown, or if O(release_path) already contains

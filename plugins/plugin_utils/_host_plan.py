@@ -36,7 +36,7 @@ from ._planner.plan import (
     Plan,
     Source,
 )
-from ._tls.cluster import Needed, names_of
+from ._tls.cluster import Needed
 from ._tls.secure import Secured, host_files
 
 # A run plans for a cluster in rounds, counted from 0. A new authority takes four, and an upgrade from 3.4 three.
@@ -308,7 +308,7 @@ def certificate_options(spec: MemberSpec, desired: Desired, cluster: Cluster, ne
     return {
         "certificate_files": host_files(spec, observed, desired.environment),
         "certificates": needs.leaves.get(desired.host, ()),
-        "certificate_names": tuple(sorted(names_of(spec, observed, cluster.specs)[1])),
+        "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
     }
 
 

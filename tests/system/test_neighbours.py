@@ -54,7 +54,7 @@ def test_clusters_of_one_name_share_nothing(
     def site(name: str, **more: t.Any) -> str:
         return cluster.play(SITE, f"--inventory={tmp_path}/{name}.yml", **more).output
 
-    first = tmp_path / ("pki" if release else ".etcd/pki") / "etcd"  # where the released version has it
+    first = tmp_path / ".etcd/pki/etcd"
     directories = {"prod": first, "staging": tmp_path / ".etcd/pki/etcd-2"}
     if release:
         cluster.collections = checkout(release)

@@ -16,7 +16,7 @@ import shutil
 import stat
 import typing as t
 
-from ._pinned import UnsafeLinkError, descriptor_path, resolve_path
+from ._pinned import UnsafeLinkError, descriptor_path, path_for_children, resolve_path
 
 _READ = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY
 _CREATE = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
@@ -152,7 +152,7 @@ def create_private_directory(path: str) -> t.Iterator[str]:
         with _closing(os.open(name, _READ | os.O_DIRECTORY, dir_fd=parent)) as directory:
             if os.fstat(directory).st_uid != os.geteuid() or os.listdir(directory):
                 raise UnsafePathError(path, "Another user has replaced the directory")
-            yield f"/proc/{os.getpid()}/fd/{directory}"
+            yield path_for_children(directory)
 
 
 def _change_owner(descriptor: int, owner: tuple[int, int], mode: int) -> None:

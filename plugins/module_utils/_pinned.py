@@ -18,6 +18,7 @@ import stat
 import typing as t
 
 from ._files import require_regular
+from ._trust import user_name
 
 _MAX_SYMLINK_DEPTH = 40
 
@@ -27,19 +28,20 @@ class UnsafeLinkError(OSError):
 
 
 @contextlib.contextmanager
-def pinned_directory(path: str, *, create: bool = False) -> t.Iterator[str]:
+def pinned_directory(path: str, *, create: bool = False, for_children: bool = False) -> t.Iterator[str]:
     """Yield a name for a directory that no other user can redirect.
 
     Entries of the directory may still be links, so only use calls on them that do not follow links.
 
     :param create: create the directory and its missing parents with mode 0755, whatever the umask.
+    :param for_children: see ``path_for_children``.
     :raises OSError: the directory cannot be opened, or an unsafe link is on the way.
     """
     descriptor = resolve_path(path, create=create)
     try:
         if not stat.S_ISDIR(os.fstat(descriptor).st_mode):
             raise NotADirectoryError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), path)
-        yield descriptor_path(descriptor)
+        yield path_for_children(descriptor) if for_children else descriptor_path(descriptor)
     finally:
         os.close(descriptor)
 
@@ -72,6 +74,12 @@ def read_pinned(path: str) -> bytes:
 def descriptor_path(descriptor: int) -> str:
     """Return a name for an open file, for calls that take no descriptor."""
     return f"/proc/self/fd/{descriptor}"
+
+
+def path_for_children(descriptor: int) -> str:
+    """Return a name for an open file that also works in child processes of the same user, which do not inherit it."""
+    # /proc may belong to another PID namespace, in which this process has another ID than os.getpid() returns.
+    return f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
 
 
 def resolve_path(path: str, *, create: bool = False) -> int:
@@ -118,7 +126,7 @@ def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
         os.close(entry)
     if status.st_uid not in (0, os.geteuid(), os.fstat(target).st_uid):
         os.close(target)
-        raise UnsafeLinkError(errno.ELOOP, f"{name} is a link of user {status.st_uid} to files of another user")
+        raise UnsafeLinkError(errno.ELOOP, f"{name} is a symbolic link of the user {user_name(status.st_uid)} to files of another user")
     return target
 
 

@@ -73,7 +73,7 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
             return
         reason = _find_weakness(current, status, is_last=not remaining)
         if reason:
-            yield UntrustedPath(current, _user_name(status.st_uid), reason)
+            yield UntrustedPath(current, user_name(status.st_uid), reason)
         if stat.S_ISLNK(status.st_mode):
             links += 1
             if links > _MAX_SYMLINKS:
@@ -124,7 +124,7 @@ def privilege_drop_for(binary: str) -> list[str]:
         # In a sticky directory, another user could still create a binary that is missing now.
         if untrusted is None and os.path.exists(binary):
             return []
-        if untrusted is not None and untrusted.owner != _user_name(0):
+        if untrusted is not None and untrusted.owner != user_name(0):
             uid, gid = pwd.getpwnam(untrusted.owner)[2:4]
     return [sys.executable, "-I", "-S", "-c", _RUN_AS, str(uid), str(gid)]
 
@@ -138,7 +138,7 @@ def reclaim_directory(path: str, service_user: str) -> None:
     :raises OSError: the directory cannot be changed.
     """
     untrusted = find_untrusted(path)
-    is_own = untrusted is not None and untrusted.owner in (service_user, _user_name(os.geteuid()))
+    is_own = untrusted is not None and untrusted.owner in (service_user, user_name(os.geteuid()))
     if untrusted is not None and is_own and untrusted.path == os.path.realpath(path):
         # A sticky directory, such as /tmp, is shared on purpose.
         is_shared = os.stat(untrusted.path).st_mode & stat.S_ISVTX
@@ -176,7 +176,7 @@ def give_to_root(path: str) -> None:
 def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
     """Return why another user can change this component, or an empty string."""
     if status.st_uid not in (0, os.geteuid()):
-        return f"belongs to the user {_user_name(status.st_uid)}"
+        return f"belongs to the user {user_name(status.st_uid)}"
     # In a sticky directory, only the owner of an entry can replace it, and the next component has its own check.
     protects_entries = bool(status.st_mode & stat.S_ISVTX) and not is_last
     if stat.S_ISLNK(status.st_mode) or protects_entries:
@@ -203,7 +203,8 @@ def _split(path: str) -> list[str]:
     return [name for name in path.split("/") if name not in ("", ".")]
 
 
-def _user_name(uid: int) -> str:
+def user_name(uid: int) -> str:
+    """Return the name of a user, or the ID if the user has no name."""
     with contextlib.suppress(KeyError):
         return pwd.getpwuid(uid).pw_name
     return str(uid)

@@ -43,7 +43,7 @@ from ..module_utils._address import host_of
 from ..module_utils._errors import InvalidInput, Refused
 from ..module_utils._files import list_directory, read_text, write_whole
 from ..module_utils._identity import Identity, known_ids
-from ..module_utils._instance.directory_lock import locked_directory
+from ..module_utils._instance.lock_file import locked_directory
 from ..module_utils._model import decode, encode
 from ..module_utils._snapshot.files import snapshots
 from ._inventory_dir import HIDDEN, existing, unmoved
@@ -276,8 +276,18 @@ def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: boo
     if is_default(path, cluster) and is_default(authorities, cluster):
         own = os.path.join(os.path.dirname(path), os.path.basename(authorities))
     own = own_directory(own, cluster, asks=not reads)[0]
+    if _is_only_reported(cluster, own):
+        own = free_directory(path)
     is_shared = reads and not os.path.exists(existing(own)) and (cluster.ids or owner_of(path) is None)
-    return path if is_shared else own
+    return path if is_shared and not _is_only_reported(cluster, path) else own
+
+
+def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
+    """Return whether hosts claim to be a directory's owner, with which the inventory has nothing in common."""
+    owner = owner_of(directory) if f"/{HIDDEN}/backups/" in directory else None
+    if owner is None or cluster.ties_to(owner, directory):
+        return False
+    return cluster.has_id(owner) or cluster.meets(owner)
 
 
 def with_former_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
@@ -337,8 +347,12 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
     """Claim the directory for copies, and move those there that the cluster has in the one that others have, too."""
     claim(path, cluster)
     default = os.path.join(os.path.dirname(path), cluster.cluster)
-    for snapshot in snapshots(existing(default)) if is_default(path, cluster) and path != default else ():
-        if snapshot.cluster_id in cluster.ids:
+    if not is_default(path, cluster) or path == default:
+        return
+    # A host can report any ID, also that of the cluster that owns the other directory.
+    own_ids = set(cluster.ids).difference((owner_of(default) or NamedCluster()).ids)
+    for snapshot in snapshots(existing(default)):
+        if snapshot.cluster_id in own_ids:
             target = os.path.join(path, os.path.basename(snapshot.path))
             shutil.copy2(f"{snapshot.path}.json", f"{target}.json")  # only both together count
             os.replace(snapshot.path, target)

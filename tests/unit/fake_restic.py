@@ -33,7 +33,7 @@ class FakeRestic(OwnBackups):
 
     def create(self) -> str:
         self.created = True
-        made = Repository(f"repository {len(self._repositories) + 1}")
+        made = Repository(f"{len(self._repositories) + 1:064x}")
         return self._repositories.setdefault(self.place, made).id
 
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:

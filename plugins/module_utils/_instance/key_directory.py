@@ -26,13 +26,13 @@ import typing as t
 from .._errors import Refused, ServiceError
 from .._files import changing, list_directory, remove_file, sync, unlinked
 from .._model import RunCommand
+from .._pinned import UnsafeLinkError, path_for_children, pinned_directory
 from .._snapshot.programs import program_path
 from .._trust import find_untrusted, reclaim_directory, require_trusted
-from .directory_lock import locked_directory
 from .environment import is_authority, managed_files
 from .files import BOOTSTRAP, ENVIRONMENT
+from .lock_file import locked_directory
 from .owner import Owner, make_public
-from .pinned_directory import descriptor_path, pinned_directory
 
 
 class KeyDirectory:
@@ -148,7 +148,7 @@ class KeyDirectory:
             try:
                 with self._entry(f"{name}.key", "read") as path, _open_regular(path) as stream:
                     is_exposed = self._is_exposed(self._file(f"{name}.key"))
-                    public_keys[name] = self._public_key(descriptor_path(stream.fileno()) if is_exposed else path)
+                    public_keys[name] = self._public_key(path_for_children(stream.fileno()) if is_exposed else path)
             except ServiceError as error:
                 remedy = f"If {self._file(name)}.key is damaged, remove it, and run again to get a new one."
                 raise ServiceError(error.message, remedy=remedy) from None
@@ -192,9 +192,15 @@ class KeyDirectory:
             if create:
                 make_public(directory)
             yield directory
-        else:
-            with pinned_directory(directory, create=create) as pinned:
+            return
+        try:
+            with pinned_directory(directory, create=create, for_children=True) as pinned:
                 yield pinned
+        except UnsafeLinkError as error:
+            raise Refused(
+                f"{directory} cannot be used: {error.strerror}.",
+                remedy="Remove the link, or use the path of the directory itself.",
+            ) from None
 
     @contextlib.contextmanager
     def _entry(self, name: str, done: str, *, create: bool = False) -> t.Iterator[str]:
@@ -257,7 +263,7 @@ class KeyDirectory:
             status = os.fstat(descriptor)
             if status.st_uid != os.geteuid() or status.st_mode & 0o077 or os.listdir(descriptor):
                 raise OSError(errno.EEXIST, "its temporary directory was replaced")
-            yield descriptor_path(descriptor)
+            yield path_for_children(descriptor)
         finally:
             os.close(descriptor)
 

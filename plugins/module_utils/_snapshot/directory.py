@@ -17,7 +17,7 @@ import typing as t
 from .._errors import Refused
 from .._files import existing_directory, held, list_directory, remove_file
 from .._owner_files import change_tree_owner, open_directory
-from .._trust import find_untrusted, reclaim_directory, require_trusted
+from .._trust import find_untrusted, reclaim_directory, require_trusted, user_name
 from .files import PARTIAL, SnapshotError
 
 LOCK = ".lock"
@@ -64,7 +64,7 @@ def verify_directory(path: str, service_user: str = "") -> bool:
     untrusted = None if is_safe(path) else find_untrusted(path)
     if untrusted is None:
         return False
-    is_own = untrusted.owner in (service_user, _user_name(os.geteuid())) and untrusted.path == os.path.realpath(path)
+    is_own = untrusted.owner in (service_user, user_name(os.geteuid())) and untrusted.path == os.path.realpath(path)
     if not is_own or os.stat(path).st_mode & stat.S_ISVTX:
         require_trusted(path)
     return True
@@ -88,7 +88,7 @@ def make_directory(path: str, service_user: str = "") -> None:
 
 def service_user_of(owner: tuple[int, int] | None) -> str:
     """Return the name of the user that temporary servers run as, or an empty string if they keep the current user."""
-    return "" if owner is None else _user_name(owner[0])
+    return "" if owner is None else user_name(owner[0])
 
 
 @contextlib.contextmanager
@@ -124,9 +124,3 @@ def _reclaim_content(path: str) -> None:
         elif name.endswith(".log") and stat.S_ISDIR(status.st_mode) and status.st_uid != os.geteuid():
             with open_directory(entry) as archive:
                 change_tree_owner(archive, (os.geteuid(), os.getegid()), top_first=True)
-
-
-def _user_name(uid: int) -> str:
-    with contextlib.suppress(KeyError):
-        return pwd.getpwuid(uid).pw_name
-    return str(uid)

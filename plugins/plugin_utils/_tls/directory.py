@@ -30,7 +30,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._errors import InvalidInput, Refused
 from ...module_utils._files import names_in, sync, write_whole
 from ...module_utils._instance.certificates import is_plain
-from ...module_utils._instance.directory_lock import LOCK_FILE, locked_directory
+from ...module_utils._instance.lock_file import LOCK_FILE, locked_directory
 from .._compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
 from .._desired.errors import fatal
 from .._desired.parse import to_dict

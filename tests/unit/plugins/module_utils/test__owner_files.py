@@ -65,7 +65,7 @@ def test_a_link_of_another_user_only_leads_to_files_of_that_user(tmp_path: Path,
     link_as_user(tmp_path / "member", secret.parent)
     with pytest.raises(UnsafePathError):
         read_file(str(tmp_path / "member" / "secret"))
-    os.chown(secret, USER, USER)
+    os.chown(secret.parent, USER, USER)
     assert read_file(str(tmp_path / "member" / "secret")) == b"untouched"
 
 

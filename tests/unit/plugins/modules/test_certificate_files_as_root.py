@@ -128,7 +128,7 @@ def test_a_link_in_the_name_of_a_file_is_refused(call: Call, tmp_path: Path) -> 
         return write()
 
     tried(
-        "module_utils/_instance/pinned_directory.py",
+        "module_utils/_instance/key_directory.py",
         "Remove the link, or use the path of the directory itself.",
         write,
         without_link,

@@ -380,3 +380,19 @@ def test_copies_of_snapshots_go_with_their_cluster(controller: Controller) -> No
     assert own_copies(str(former), cluster, pki, reads=True) == path
     assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER]
     assert sorted(file.name for file in former.iterdir()) == ["a.db", "a.db.json"]
+
+
+@pytest.mark.parametrize("name", ["etcd", "staging"])
+def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(controller: Controller, name: str) -> None:
+    production = controller.top / ".etcd/backups/etcd"
+    claim(str(production), formed(PRODUCTION, "c1"))
+    (production / "a.db").write_bytes(b"1234")
+    fields = {"cluster": "etcd", "member": "etcd1", "version": "3.6.16", "revision": 5, "time": 1.0, "size": 4}
+    (production / "a.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": "c1"}))
+    staging = dataclasses.replace(formed(STAGING, "c2", "c1"), cluster=name)
+    default, pki = str(production.with_name(name)), f"{controller.top}/.etcd/pki/{name}"
+    assert own_copies(default, staging, pki, reads=True) != str(production)
+    path = own_copies(default, staging, pki)
+    claim_copies(path, staging)
+    assert [file.name for file in Path(path).iterdir()] == [OWNER]
+    assert own_copies(default, staging, pki) == path, "the next backup uses the same directory"

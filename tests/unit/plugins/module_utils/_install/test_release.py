@@ -649,7 +649,8 @@ def test_check_mode_warns_about_disk_space(
     monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=free * 10**6))
     fetcher = FakeFetcher(mirror(archive()))
     outcome = place.ensure(fetcher, sources=sources, builder=lambda *_args: {}, check_mode=True)
-    assert outcome.warnings == tuple(warning.format(place.root) for warning in warnings)
+    about_space = [warning for warning in outcome.warnings if "pinned checksum" not in warning]
+    assert about_space == [warning.format(place.root) for warning in warnings]
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

@@ -11,13 +11,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import directory_lock
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.directory_lock import LOCK_FILE, locked_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import lock_file
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.lock_file import LOCK_FILE, locked_directory
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def test_the_wait_for_a_lock_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(directory_lock, "_TIMEOUT_SECONDS", 0.0)
+    monkeypatch.setattr(lock_file, "_TIMEOUT_SECONDS", 0.0)
     other_run = contextlib.ExitStack()
 
     def lock() -> None:
@@ -35,7 +35,7 @@ def test_the_wait_for_a_lock_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 
     other_run.enter_context(locked_directory(str(tmp_path)))
     tried(
-        "module_utils/_instance/directory_lock.py",
+        "module_utils/_instance/lock_file.py",
         "Run again once it has ended. If no other run is active, remove this file.",
         lock,
         after_the_other_run,
@@ -51,7 +51,7 @@ def test_the_file_of_a_killed_run_is_removed(tmp_path: Path) -> None:
 
 
 def test_one_holder_at_a_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(directory_lock, "PAUSE", 0.0)
+    monkeypatch.setattr(lock_file, "PAUSE", 0.0)
     counter = tmp_path / "counter"
     counter.write_text("0")
 

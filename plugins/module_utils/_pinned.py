@@ -126,7 +126,9 @@ def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
         os.close(entry)
     if status.st_uid not in (0, os.geteuid(), os.fstat(target).st_uid):
         os.close(target)
-        raise UnsafeLinkError(errno.ELOOP, f"{name} is a symbolic link of the user {user_name(status.st_uid)} to files of another user")
+        raise UnsafeLinkError(
+            errno.ELOOP, f"{name} is a symbolic link of the user {user_name(status.st_uid)} to files of another user"
+        )
     return target
 
 

@@ -29,15 +29,8 @@ from ._instance.containers import ENGINES, Engine
 from ._instance.owner import Owner, make_directory
 from ._instance.schedule import config_in
 from ._model import Clock, RunCommand, Space, size_text
-from ._owner_files import (
-    copy_files,
-    copy_stream,
-    create_entry,
-    create_private_directory,
-    descriptor_path,
-    open_directory,
-    open_file,
-)
+from ._owner_files import copy_files, copy_stream, create_entry, create_private_directory, open_directory, open_file
+from ._pinned import descriptor_path
 from ._snapshot.directory import is_safe
 from ._snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
 from ._snapshot.programs import Programs, copied_programs

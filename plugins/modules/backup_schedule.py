@@ -169,6 +169,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._argspec import ArgumentSpec, run_module
 from ..module_utils._files import changing
 from ..module_utils._instance.host_tool import DEFAULT_DIRECTORY, HostTool
+from ..module_utils._instance.repository_check import find_repository_problem
 from ..module_utils._instance.schedule import Schedule, shown
 
 
@@ -203,7 +204,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     before, after = schedule.text(), shown(params["files"])
     with changing(params["config_dir"], "written"):
         if params["files"]:
-            problem = schedule.repository_problem(params["files"], check_mode=module.check_mode)
+            problem = find_repository_problem(schedule, params["files"], check_mode=module.check_mode)
             if problem:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")
             actions = schedule.write(params["files"], check_mode=module.check_mode, service_user=params["owner"])

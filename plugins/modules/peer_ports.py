@@ -97,7 +97,7 @@ from ..module_utils._address import http_parts
 from ..module_utils._argspec import ArgumentSpec, check_timeout, run_module
 from ..module_utils._errors import InvalidInput, Refused
 from ..module_utils._finding import LOG_WRITE, finding, longest_write, slow_writes, waiting_share
-from ..module_utils._instance.performance import time_writes
+from ..module_utils._instance.disk_latency import time_writes
 from ..module_utils._rollout.relay import PEER_PORT, blocked
 from ..module_utils._snapshot.progress import processor_times
 from ..module_utils._table import printable

@@ -215,8 +215,9 @@ from ..module_utils._snapshot.directory import locked, service_user_of, verify_d
 from ..module_utils._snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
 from ..module_utils._snapshot.programs import Programs
 from ..module_utils._snapshot.proof import Cluster, take
-from ..module_utils._snapshot.repository import note_of, storing
+from ..module_utils._snapshot.repository import storing
 from ..module_utils._snapshot.restic import Restic
+from ..module_utils._snapshot.stored_note import note_of
 
 
 def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:

@@ -35,8 +35,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._snapshot import proof
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import hash_of, take
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import note_of, storing
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import note_of
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,

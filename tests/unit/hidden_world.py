@@ -26,7 +26,8 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired, ObservedHost
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import note_of, storing
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import note_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import identity_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
     NamedCluster,
@@ -465,7 +466,7 @@ class Keys:
             raise SnapshotError("no answer")
         if command == "put":
             self.keys[words[0]] = words[1]
-        found = {key: value for key, value in self.keys.items() if key.startswith(words[-1])}
+        found = {key: value for key, value in self.keys.items() if key.startswith(words[1])}
         return {"kvs": [{"key": encoded(key), "value": encoded(value)} for key, value in found.items()]}
 
 

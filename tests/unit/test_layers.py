@@ -328,6 +328,19 @@ def test_the_result_of_each_module_passes_the_filter() -> None:
     assert callers == ["_action.py", "_arguments.py"]
 
 
+@pytest.mark.parametrize(
+    ("module", "unneeded"),
+    [("server_info", "_snapshot/restic"), ("server", "_snapshot/restic"), ("peer_ports", "_client/client")],
+)
+def test_frequent_modules_do_not_carry_what_they_never_use(module: str, unneeded: str) -> None:
+    """In each run, Ansible parses and compresses everything that a module imports."""
+    carried = [PLUGINS / "modules" / f"{module}.py"]
+    for path in carried:
+        imported = {file_of(name) for name, _line in imports_of(path, path.read_text()) if name.startswith(PREFIX)}
+        carried += imported.difference(carried)
+    assert PLUGINS / "module_utils" / f"{unneeded}.py" not in carried
+
+
 def test_mitogen_recognizes_each_module() -> None:
     """Mitogen runs a module without this import as a plain script."""
     modules = [path for path in (PLUGINS / "modules").glob("*.py") if "def main(" in path.read_text()]

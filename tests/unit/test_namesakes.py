@@ -29,8 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.datadir impo
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, prune, restored
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import Stored, note_of, stored, storing
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import Stored, note_of, stored
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
     NamedCluster,

@@ -40,8 +40,9 @@ from .._snapshot.program import again, back_up
 from .._snapshot.program import main as take_snapshot
 from .._snapshot.programs import scheduled_programs, variables_in
 from .._snapshot.proof import SHORTEN, Cluster
-from .._snapshot.repository import note_of, storing
+from .._snapshot.repository import storing
 from .._snapshot.restic import Restic, names_repository
+from .._snapshot.stored_note import note_of
 from .growth import Gap, Growth, Position, beginning, grown, is_valid, is_whole_raft_snapshot, raft_snapshot
 from .pieces import (
     Chain,

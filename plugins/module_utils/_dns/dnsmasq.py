@@ -21,8 +21,8 @@ from .._address import ip_of
 from .._errors import QuorumError, Refused, ServiceError
 from .._files import changing, read_text, write_whole
 from .._instance import process as _process
-from .._instance.stateless import is_own
 from .._instance.systemd import SystemdService
+from .._instance.unit import is_stateless_unit
 from .._locks import directory_lock
 from .._model import ObservedService, RunCommand
 
@@ -261,7 +261,7 @@ class Dnsmasq:
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
 
     def _is_own(self) -> bool:
-        return is_own(self.service.unit())
+        return is_stateless_unit(self.service.unit())
 
     def _default_path(self) -> str:
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")

@@ -38,7 +38,7 @@ from .._model import (
     version_of,
 )
 from .._snapshot.files import is_whole
-from .._snapshot.repository import note_of, stored
+from .._snapshot.stored_note import note_of, stored
 from .._version import Version
 from . import containers as _containers
 from . import datadir as _datadir
@@ -59,8 +59,8 @@ from .relocation import Places, interrupted_origin, moved_by_hand, planned
 from .schedule import Schedule
 from .service import Service
 from .startup_files import outdated
-from .stateless import is_own
 from .systemd import SystemdService
+from .unit import is_stateless_unit
 from .unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
 
 _LOG_LINES = 200
@@ -299,7 +299,9 @@ def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> Ob
     if instance.deployment == "procfile":
         return files
     unit = SystemdService(f"{instance.service}-proxy", run).unit()
-    return dataclasses.replace(files, proxy=is_own(unit), unmanaged_proxy=bool(unit) and not is_own(unit))
+    return dataclasses.replace(
+        files, proxy=is_stateless_unit(unit), unmanaged_proxy=bool(unit) and not is_stateless_unit(unit)
+    )
 
 
 def _observe_releases(

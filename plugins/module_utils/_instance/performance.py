@@ -7,10 +7,8 @@
 from __future__ import annotations
 
 import contextlib
-import math
 import os
 import re
-import tempfile
 import time
 import typing as t
 
@@ -19,8 +17,8 @@ from .._client.gateway import GatewayTransport
 from .._client.transport import Connection
 from .._duration import time_of
 from .._errors import ClientError, InvalidInput, QuorumError, Unauthenticated
-from .._files import existing_directory, read_text
-from .._finding import LEADER_CHANGES, LOG_WRITE, Metrics, ObservedPeer, ObservedPerformance
+from .._files import read_text
+from .._finding import LEADER_CHANGES, Metrics, ObservedPeer, ObservedPerformance
 from .._model import Member, ObservedHost
 from .._snapshot.progress import processor_times
 from .._waiting import in_parallel
@@ -102,53 +100,6 @@ def _group(directory: str, hierarchy: _Hierarchy) -> Usage | None:
 
 def _read(directory: str, name: str) -> str:
     return read_text(os.path.join(directory, name))
-
-
-# --- How long a disk takes to store writes as etcd's log has them ---
-
-_WRITE = b"\0" * 2300
-_SIZE = 22 << 20
-_FEWEST = 100  # writes
-_SHORTEST, _LONGEST = 0.5, 3.0  # seconds
-
-
-class WriteTimes(t.NamedTuple):
-    """How many ``writes`` were stored in ``directory``. 99 % of them took at most ``percentile`` seconds."""
-
-    directory: str
-    writes: int
-    percentile: float
-
-
-def time_writes(path: str) -> WriteTimes | None:
-    """Store writes one after the other where ``path`` is or will be; ``None`` if that is not possible.
-
-    The file has no name, so that nothing is left if the process is killed.
-    """
-    directory = existing_directory(path)
-    times: list[float] = []
-    try:
-        with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
-            os.posix_fallocate(file.fileno(), 0, _SIZE)
-            start = time.monotonic()
-            while not _suffices(times, time.monotonic() - start):
-                file.write(_WRITE)
-                began = time.monotonic()
-                os.fdatasync(file.fileno())
-                times.append(time.monotonic() - began)
-    except OSError:
-        return None
-    return WriteTimes(directory, len(times), sorted(times)[math.ceil(0.99 * len(times)) - 1])
-
-
-def _suffices(times: t.Sequence[float], seconds: float) -> bool:
-    """Whether these are enough writes to know if 1 % of them are slow: their number is not one that is likely then."""
-    if len(times) * len(_WRITE) >= _SIZE or seconds >= _LONGEST:
-        return True
-    if len(times) < _FEWEST or seconds < _SHORTEST:
-        return False
-    slow, expected = sum(duration > LOG_WRITE for duration in times), len(times) / 100
-    return not slow or abs(slow - expected) > 1.5 * math.sqrt(expected)
 
 
 # --- Connect to a server's peers as it does: are certificates accepted, and how long does it take? ---

@@ -21,15 +21,12 @@ import os
 import sys
 import typing as t
 
-from .._envfile import parse
 from .._errors import Refused, ServiceError
 from .._files import read_text, remove_file, write_whole
 from .._model import RunCommand
 from .._snapshot.directory import make_directory, verify_directory
-from .._snapshot.files import Snapshot, SnapshotError
+from .._snapshot.files import Snapshot
 from .._snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
-from .._snapshot.programs import Programs, scheduled_programs
-from .._snapshot.repository import foresee
 from .._trust import find_untrusted, reclaim_directory
 from .host_tool import HostTool, is_stable_interpreter, stable_interpreter_path
 
@@ -115,13 +112,14 @@ class Schedule:
         self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
         self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
         self._python = os.path.join(config_dir, "python")
+        self.config_path = os.path.join(config_dir, CONFIG)
         self._config_dir = config_dir
         self._tool = tool or HostTool()
         self._tool_link = os.path.join(config_dir, "backup.pyz")
         self._started_checksum = os.path.join(config_dir, "backup.sum")
         self._former = [os.path.join(config_dir, f"{name}.py") for name in _FORMER]
         self._paths = {
-            "config": os.path.join(config_dir, CONFIG),
+            "config": self.config_path,
             "environment": os.path.join(config_dir, "backup.env"),
             "service": os.path.join(units, f"{self._unit}.service"),
             "timer": os.path.join(units, f"{self._unit}.timer"),
@@ -194,19 +192,9 @@ class Schedule:
         python = os.readlink(self._python) if os.path.islink(self._python) else ""
         return is_stable_interpreter(python)
 
-    def repository_problem(self, files: t.Mapping[str, str], *, check_mode: bool) -> str:
-        """Why backups cannot be stored with the variables in new ``files``, before ``write``; empty if these are not
-        new, or nothing is known against them.
-        """
-        if not files or read_text(self._paths[_SECRET]) == files[_SECRET]:
-            return ""
-        config, secrets = json.loads(files["config"]), parse(files[_SECRET])
-        programs = Programs("/nowhere")
-        with contextlib.suppress(SnapshotError):  # check mode has installed none
-            present = scheduled_programs(self._paths["config"], config)
-            login = {name: value for name, value in secrets.items() if name.startswith("ETCDCTL_")}
-            programs = Programs(present.directory, {**present.connection, **login})
-        return foresee(config, secrets, programs, check_mode=check_mode)
+    def has_secrets(self, files: t.Mapping[str, str]) -> bool:
+        """Return whether the timer already has the secrets in these files."""
+        return read_text(self._paths[_SECRET]) == files[_SECRET]
 
     def has_failed(self) -> bool:
         """Whether its last run has failed."""

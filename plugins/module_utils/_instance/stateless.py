@@ -24,7 +24,7 @@ from .._files import changing, read_text, remove_file, write_whole
 from .._model import Clock
 from . import process as _process
 from .service import Service
-from .unit import DIGEST
+from .unit import DIGEST, is_stateless_unit
 
 _POLL = 0.1
 # Seconds that a service must keep running, unless systemd knows when it is ready. One that cannot listen exits at once.
@@ -48,11 +48,6 @@ def observe(pid: int, *, root: str = "/proc") -> Running | None:
         return None
     path = _process.executable(pid, root=root)
     return Running(pid, environment.get(DIGEST, ""), path.endswith(_process.DELETED))
-
-
-def is_own(unit: str | None) -> bool:
-    """Whether this module has written the unit. So had all released versions."""
-    return f"Environment={DIGEST}=" in (unit or "")
 
 
 def accepts(host: str, port: int) -> bool:
@@ -170,7 +165,7 @@ def remove(world: World) -> Outcome:
 
 def _refuse_unmanaged(service: Service, unit: str | None, process: Running | None) -> None:
     """:raises Refused: another tool has written the unit, or runs the service with one in another directory."""
-    if not is_own(unit) if unit else process is not None and not process.digest:
+    if not is_stateless_unit(unit) if unit else process is not None and not process.digest:
         raise Refused(
             f"Another tool has set up {service.name}.service on this host. It was not changed.",
             remedy=f"If nothing needs it, run `systemctl disable --now {service.name}` and remove its unit. Otherwise "

@@ -127,6 +127,11 @@ def on_host(unit: str, path: str) -> str:
     return path
 
 
+def is_stateless_unit(unit: str | None) -> bool:
+    """Return whether the collection has written this unit for a proxy or dnsmasq. All released versions match."""
+    return f"Environment={DIGEST}=" in (unit or "")
+
+
 def in_container(unit: str) -> bool:
     """Whether the unit runs etcd in a container: then the engine reads the environment file, not systemd."""
     return "--env-file" in unit

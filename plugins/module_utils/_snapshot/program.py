@@ -21,8 +21,9 @@ from .files import Snapshot, SnapshotError, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .programs import Programs, scheduled_programs
 from .proof import Cluster, take
-from .repository import note_of, storing
+from .repository import storing
 from .restic import Restic, names_repository
+from .stored_note import note_of
 from .unprivileged import end_with_parent
 
 

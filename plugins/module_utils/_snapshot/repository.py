@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which restic repository is a cluster's, and when this host has last stored something there.
+"""Verify that a restic repository is the cluster's, before storing anything in it.
 
 A share that is not mounted, an emptied bucket and a mistyped place all look as before the first backup. So the cluster
 itself remembers the ID of the repository at each place: every member can read it there, also a new one.
@@ -21,10 +21,11 @@ import typing as t
 
 from .._files import read_text, write_whole
 from .directory import is_safe, make_directory
-from .files import RepositoryMissing, SnapshotError, plain_name
+from .files import RepositoryMissing, SnapshotError
 from .metrics import Config, remove_metrics, write_gauges
 from .programs import program_path
 from .restic import Restic, names_repository
+from .stored_note import Stored, note_of, stored
 
 if t.TYPE_CHECKING:
     from .programs import Programs
@@ -36,27 +37,6 @@ _KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
 _REPOSITORY_ID = re.compile("[0-9a-f]{64}")
 _MAX_KEYS = 200  # limits the memory that keys of clients can take
 _LOOK = 20.0  # seconds for which a repository may be silent during a run
-
-
-class Stored(t.NamedTuple):
-    """``time`` is when a host has last stored something in a repository, in seconds since the epoch, 0 for never.
-    ``problem`` is why it could not since then.
-    """
-
-    time: float = 0.0
-    problem: str = ""
-
-
-def note_of(directory: str, cluster: str, config_dir: str) -> str:
-    """The file beside the snapshots in which an instance notes this: another one may have a cluster of that name."""
-    return os.path.join(directory, f"{plain_name(cluster)}-{plain_name(os.path.basename(config_dir))}.stored")
-
-
-def stored(note: str) -> Stored:
-    """What ``storing`` has noted in a file."""
-    with contextlib.suppress(OSError, ValueError, TypeError), open(note, encoding="utf-8") as file:
-        return Stored(*json.load(file))
-    return Stored()
 
 
 @contextlib.contextmanager

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import time_writes
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import disk_latency
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.disk_latency import time_writes
 
 
 class Disk:
@@ -20,7 +20,7 @@ class Disk:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *seconds: float) -> None:
         monkeypatch.setattr(os, "fdatasync", self.sync)
-        monkeypatch.setattr(_performance, "time", self)
+        monkeypatch.setattr(disk_latency, "time", self)
         self.seconds = seconds
         self.synced = 0
         self.now = 0.0

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.host_tool im
     VERSION,
     stable_interpreter_path,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.repository_check import find_repository_problem
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.schedule import Schedule, report
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import write_gauges, write_metrics
@@ -146,9 +147,9 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
     files = {**FILES, "config": json.dumps(config), "environment": 'RESTIC_REPOSITORY="/srv/etcd"\n'}
     schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
     for check_mode in (True, False):
-        assert "wrong password for /srv/etcd" in schedule.repository_problem(files, check_mode=check_mode)
+        assert "wrong password for /srv/etcd" in find_repository_problem(schedule, files, check_mode=check_mode)
     schedule.write(files, check_mode=False)
-    assert schedule.repository_problem(files, check_mode=False) == ""
+    assert find_repository_problem(schedule, files, check_mode=False) == ""
 
 
 def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:

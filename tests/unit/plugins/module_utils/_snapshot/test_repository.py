@@ -16,14 +16,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import (
-    Stored,
-    foresee,
-    note_of,
-    stored,
-    storing,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import foresee, storing
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import Stored, note_of, stored
 
 FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
 

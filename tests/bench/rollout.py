@@ -142,15 +142,15 @@ class Bench:
         call(BENCH / "floor.sh", *arguments, *pairs, FLOOR_SSH=self.control)
         self.of(what).walls.append(time.monotonic() - begun)
 
-    def watched(self, what: str, do: t.Callable[[], None]) -> None:
-        """Do it while a client writes."""
+    def watched(self, what: str, do: t.Callable[[], None], urls: t.Sequence[str] = URLS, **env: str) -> None:
+        """Do it while a client writes. ``env`` has the client's certificates."""
         writes = self.directory / "writes"
-        call(LAB / "writer.py", "start", writes, *URLS)
+        call(LAB / "writer.py", "start", writes, *urls, **env)
         try:
             do()
         finally:
-            call(LAB / "writer.py", "stop", writes)
-        verdict = json.loads(call(LAB / "writer.py", "verify", "--json", writes, *URLS))
+            call(LAB / "writer.py", "stop", writes, **env)
+        verdict = json.loads(call(LAB / "writer.py", "verify", "--json", writes, *urls, **env))
         self.of(what).gaps.append(verdict["gap"])
         self.of(what).lost += verdict["lost"]
 

@@ -6,8 +6,8 @@
 
     tests/bench/tls.py [--rounds N]
 
-On three test hosts, in each round with and without TLS: a first roll-out, a run with nothing to do, and a client that
-writes for a while. The order changes with each round. Shows medians.
+On three test hosts, in each round with and without TLS: a first roll-out, a run with nothing to do, a client that
+writes for a while, and rolling restarts while that client writes. The order changes with each round. Shows medians.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from tests.bench.rollout import HOSTS, LAB, NAME, SUBNET, URLS, Bench, call
+from tests.bench.rollout import AFTER, HOSTS, LAB, NAME, SETTINGS, SUBNET, URLS, Bench, call
 
 SITE = "quorum.etcd.site"
 WRITING = 5.0  # seconds
@@ -50,6 +50,10 @@ def measure(bench: Bench, writes: dict[bool, list[float]], *, tls: bool) -> None
     call(LAB / "writer.py", "stop", record, **environment)
     verdict = json.loads(call(LAB / "writer.py", "verify", "--json", record, *urls, **environment))
     writes[tls].append(1000 * verdict["seconds"] / verdict["acknowledged"] - PAUSE)
+    changed = {**variables, **SETTINGS[0]}
+    bench.watched(f"setting {kind}", lambda: bench.play(f"setting {kind}", SITE, **changed), urls, **environment)
+    changed["etcd_version"] = AFTER
+    bench.watched(f"patch {kind}", lambda: bench.play(f"patch {kind}", SITE, **changed), urls, **environment)
 
 
 def report(bench: Bench, writes: t.Mapping[bool, t.Sequence[float]]) -> None:
@@ -62,6 +66,9 @@ def report(bench: Bench, writes: t.Mapping[bool, t.Sequence[float]]) -> None:
     ratio = statistics.median(one / other for one, other in zip(writes[True], writes[False]))
     secure_write, plain_write = statistics.median(writes[True]), statistics.median(writes[False])
     print(f"{'a write':16}{secure_write:7.1f} ms{plain_write:7.1f} ms{ratio:8.2f}")
+    for name in ("setting with TLS", "patch with TLS", "setting without", "patch without"):
+        gaps = ", ".join(f"{gap:.2f}" for gap in bench.of(name).gaps)
+        print(f"longest gap between acknowledged writes, {name}: {gaps} s; lost {bench.of(name).lost}")
 
 
 def main() -> None:

@@ -11,6 +11,7 @@ security_fixes:
   - Local users can no longer block backups by locking the backup directory.
   - Values that clients write below ``/quorum.etcd/repositories/`` no longer stop a host from using its restic repository.
 breaking_changes:
+  - Backups fail if a user other than root can change the ``etcdctl`` that root runs.
   - Backups fail if a user other than root can change the backup directory or a directory above it. A backup directory that
     belongs to the service user is given to root.
 ...

@@ -162,6 +162,8 @@ actions:
   sample: [schedule etcd-backup]
 """
 
+import json
+import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -171,6 +173,7 @@ from ..module_utils._files import changing
 from ..module_utils._instance.host_tool import DEFAULT_DIRECTORY, HostTool
 from ..module_utils._instance.repository_check import find_repository_problem
 from ..module_utils._instance.schedule import Schedule, shown
+from ..module_utils._snapshot.programs import require_trusted_binary
 
 
 def argument_spec() -> dict[str, dict[str, t.Any]]:
@@ -204,6 +207,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     before, after = schedule.text(), shown(params["files"])
     with changing(params["config_dir"], "written"):
         if params["files"]:
+            binaries = json.loads(params["files"]["config"]).get("programs")
+            if binaries:  # the role verifies those of its own instances
+                require_trusted_binary(os.path.join(binaries, "etcdctl"))
             problem = find_repository_problem(schedule, params["files"], check_mode=module.check_mode)
             if problem:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")

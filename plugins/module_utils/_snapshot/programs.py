@@ -22,7 +22,9 @@ import time
 import typing as t
 
 from .._envfile import parse
+from .._errors import Refused
 from .._files import read_text
+from .._trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
 from .progress import PATIENCE, run
 from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
@@ -146,6 +148,7 @@ class Programs:
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
         with self._reporting(name, words[0]):
+            require_trusted_binary(self.path(name))
             done = run([self.path(name), *words], env=variables, preexec_fn=end_with_parent)
         return done.returncode, done.stdout, done.stderr
 
@@ -172,6 +175,19 @@ class Programs:
             raise SnapshotError(f"{self.path(name)} cannot be run: {error.strerror}.") from None
         except subprocess.TimeoutExpired:
             raise SnapshotError(f"{name} {subcommand} did nothing for {PATIENCE:.0f} s, and was ended.") from None
+
+
+def require_trusted_binary(path: str) -> None:
+    """Verify that root can run a binary. etcdctl runs as root, because it reads the client key and gets the password.
+
+    :raises SnapshotError: another user can change the binary.
+    :raises OSError: the path cannot be examined.
+    """
+    try:
+        if os.geteuid() == 0:
+            require_trusted(path)
+    except Refused as error:
+        raise SnapshotError(str(error)) from None
 
 
 def programs_of(config_dir: str) -> Programs:

@@ -124,3 +124,16 @@ def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setattr(programs, "_USUAL_PATH", f"{tmp_path}:/usr/bin:/bin")
     assert program_path("restic") == str(tmp_path / "restic")
     assert Restic("etcd", {}).identify() == "a"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root has privileges to protect")
+def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> None:
+    etcdctl = tmp_path / "etcdctl"
+    etcdctl.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran; echo 1\n")
+    etcdctl.chmod(0o755)
+    os.chown(etcdctl, 65534, 0)
+    with pytest.raises(SnapshotError, match="etcdctl belongs to the user"):
+        Programs(str(tmp_path)).ask("member", "list")
+    assert not (tmp_path / "ran").exists()
+    os.chown(etcdctl, 0, 0)
+    assert Programs(str(tmp_path)).ask("member", "list") == 1

@@ -161,6 +161,18 @@ registrations:
   returned: failure, if the token cannot be used
   type: list
   elements: dict
+exists:
+  description: Whether the token exists.
+  returned: if the registry was asked for the token
+  type: bool
+full:
+  description: Whether RV(size) members have registered.
+  returned: if the registry was asked for the token
+  type: bool
+usable:
+  description: Whether the token can be used to bootstrap a cluster.
+  returned: if the registry was asked for the token
+  type: bool
 problem:
   description: Another problem of the token.
   returned: failure, if the token cannot be used

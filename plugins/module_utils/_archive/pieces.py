@@ -231,9 +231,13 @@ def _needed_for_base(snapshot: Snapshot, chain: Chain) -> tuple[Piece, ...]:
     """The pieces to read on top of a snapshot; none if the log does not reach back to it."""
     if snapshot.cluster_id != chain.cluster_id:
         return ()
+    return needed_after(chain.pieces, _index_of_base(snapshot, chain))
+
+
+def _index_of_base(snapshot: Snapshot, chain: Chain) -> int:
+    """Return the raft index of a snapshot. It may be from before the chain: a restored cluster begins with one."""
     index = index_at(chain.pieces, snapshot.time)
-    # It may be from before the chain: a restored cluster begins with one.
-    return needed_after(chain.pieces, raft_index(snapshot.path) if index is None else index)
+    return raft_index(snapshot.path) if index is None else index
 
 
 def raft_index(path: str) -> int:
@@ -287,6 +291,9 @@ def outdated(chain: Chain, snapshots: t.Iterable[Snapshot], now: float) -> tuple
         return () if now - chain.pieces[-1].until < _GROWING else chain.pieces
     # One more piece is kept, as its last index shows where the next one begins.
     first = _needed_for_base(base, chain)[0].number - 1
+    # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
+    with_raft_snapshot = raft_before(chain.pieces, _index_of_base(base, chain))
+    first = first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
     return tuple(piece for piece in chain.pieces if piece.number < first)
 
 

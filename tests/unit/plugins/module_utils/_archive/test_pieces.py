@@ -101,6 +101,13 @@ def test_what_no_snapshot_needs_is_removed() -> None:
     assert outdated(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
 
 
+def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
+    """A restored cluster begins with a raft snapshot, and may get its first write much later."""
+    idle = chain(piece(0, 90, 90), piece(1, 90), piece(2, 120))
+    assert restorable([idle], [snapshot(5.0)]) == ((5.0, 20.0),)
+    assert outdated(idle, [snapshot(5.0)], 25.0) == ()
+
+
 def write(backups: Path, numbers: t.Iterable[int], begun: float = 0.0) -> str:
     directory = f"{directory_of(str(backups), CLUSTER)}/{chain_name(begun, '1f', 'f1')}"
     Path(directory).mkdir(parents=True, exist_ok=True)

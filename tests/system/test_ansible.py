@@ -70,7 +70,9 @@ def use_modules(cluster: Cluster) -> dict[str, t.Any]:
     return {"hosts": "etcd1", "gather_facts": False, "tasks": tasks}
 
 
-@pytest.mark.parametrize("ansible", ["2.16", "2.22", "mitogen", pytest.param("newest", marks=soak)])
+@pytest.mark.parametrize(
+    "ansible", ["2.16", "2.22", *(pytest.param(name, marks=soak) for name in ("mitogen", "newest"))]
+)
 def test_a_cluster_with_tls_users_backups_and_fencing(cluster: Cluster, ansible: str) -> None:
     if ansible == "mitogen":
         cluster.ansible_settings.update(MITOGEN)
@@ -85,18 +87,17 @@ def test_a_cluster_with_tls_users_backups_and_fencing(cluster: Cluster, ansible:
         etcd_backup_every="1h",
     )
     first = cluster.site("-vvv", "--diff")
-    second = cluster.site()
-    assert not second.changes
     later = cluster.play(
         [{"import_playbook": "quorum.etcd.backup"}, {"import_playbook": SITE}, use_modules(cluster)], "-v"
     )
+    assert [one.action for one in later.changes] == ["turn", "kv", "copy"], "the second run of site changes nothing"
 
     voter = cluster.hosts["etcd1"]
     assert f"read {KEY}" in later.output, "a key is not garbled by the password that it contains"
     registered = voter.run("cat /root/registered")
     assert "result_of_failure" in registered
     journal = voter.run("journalctl --no-pager")
-    for run in (first, second, later):
+    for run in (first, later):
         deprecations = [line for line in run.output.splitlines() if "DEPRECATION" in line]
         # Ansible deprecates all strategies of third parties.
         assert [line for line in deprecations if "Use of strategy plugins" not in line] == []

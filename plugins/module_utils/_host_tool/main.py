@@ -4,19 +4,14 @@
 
 """The entry point of the host tool, which runs on the hosts without Ansible. See ``_instance/host_tool``.
 
-A run may replace the tool while it is running. All imports are therefore at the top of the files.
+Python compiles a zipapp at each start, so each subcommand imports only its own code. It does so before it begins,
+because a run may replace the tool while the subcommand is running.
 """
 
 from __future__ import annotations
 
 import sys
 import typing as t
-
-from .._archive import program as backup
-from .._instance.away import read_options
-from .._instance.fence import guard
-from .._snapshot.programs import programs_of
-from . import drain
 
 _USAGE = """\
 usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
@@ -35,13 +30,22 @@ def main(arguments: t.Sequence[str]) -> int:
     """Run a subcommand, and return the exit status."""
     subcommand = arguments[0] if len(arguments) > 1 else ""
     if subcommand == "drain":
+        from . import drain
+
         return drain.main(arguments[1], arguments[2:])
     if subcommand == "fence":
+        from .._instance.away import read_options
+        from .._instance.fence import guard
+
         return guard(read_options(arguments[1]), watches="--watch" in arguments)
     if subcommand in ("snapshot", "log", "keep"):
+        from .._archive import program as backup
+
         backup.main(arguments)
         return 0
     if subcommand == "copy-binaries":
+        from .._snapshot.programs import programs_of
+
         programs_of(arguments[1])
         return 0
     sys.stderr.write(_USAGE)

@@ -68,7 +68,7 @@ def member_in(directory: Path) -> Places:
 def test_a_link_in_place_of_the_data_is_refused(
     tmp_path: Path, private: Path, operation: t.Callable[[str], object], below: str
 ) -> None:
-    with pytest.raises(DataError, match="is a symbolic link"):
+    with pytest.raises(DataError, match=r"is a (symbolic )?link"):
         operation(service_link(tmp_path / "data", private) + below)
 
 

@@ -63,8 +63,10 @@ def test_the_tool_has_all_that_it_imports_and_nothing_of_ansible() -> None:
 def test_the_tool_runs_without_any_library(tmp_path: Path) -> None:
     tool = host_tool(tmp_path)
     tool.install("etcd")
-    done = subprocess.run([sys.executable, "-I", "-S", tool.path], capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr.split()[0]) == (2, "usage:")
+    for arguments, status in (((), 2), (("drain", str(tmp_path), "--help"), 0)):
+        command = [sys.executable, "-I", "-S", tool.path, *arguments]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        assert (done.returncode, (done.stdout + done.stderr).split()[0]) == (status, "usage:")
 
 
 def test_the_checksum_does_not_depend_on_the_compression() -> None:

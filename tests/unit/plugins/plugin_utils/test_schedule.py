@@ -25,10 +25,8 @@ def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:
     assert schedule.digest() == digest(files)
     for unit, reason in (("service", "cannot be run|has no installed instance"), ("log_service", "There is no log")):
         (command,) = re.findall("^ExecStart=(.*)$", files[unit], re.MULTILINE)
-        process = subprocess.Popen(
-            ["timeout", "--signal=INT", "5", *command.split()],
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-        )
-        assert re.search(reason, process.communicate()[0])
+        with subprocess.Popen(command.split(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+            assert process.stdout is not None
+            first_line = process.stdout.readline()
+            process.terminate()
+        assert re.search(reason, first_line)

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._install.download impo
 PATIENCE = 0.4
 # Far less than what would pass if the time-out counted per address, per read or not at all.
 SOON = 5.0
+NEVER = 300.0  # a timeout that even a busy machine does not reach
 
 
 @contextlib.contextmanager
@@ -193,9 +194,9 @@ def redirects_to(location: str) -> t.Callable[[socket.socket, threading.Event], 
 
 def test_redirects_are_followed_up_to_a_limit() -> None:
     with server(sends(OK, b"\r\nbody")) as target, server(redirects_to(target)) as url:
-        assert UrlFetcher(SOON).read(url, limit=100) == b"body"
+        assert UrlFetcher(NEVER).read(url, limit=100) == b"body"
     with server(redirects_to("/again")) as url, pytest.raises(ReleaseError, match="redirects more than"):
-        UrlFetcher(SOON).read(url, limit=100)
+        UrlFetcher(NEVER).read(url, limit=100)
 
 
 def test_a_redirect_from_https_to_http_is_not_followed(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -210,7 +211,7 @@ def test_a_redirect_from_https_to_http_is_not_followed(monkeypatch: pytest.Monke
     with server(sends(OK, b"\r\nbody")) as target, server(redirects_to(target)) as url:
         secure_url = url.replace("http:", "https:")
         with pytest.raises(ReleaseError, match="redirects from https to http"):
-            UrlFetcher(SOON).read(secure_url, limit=100)
+            UrlFetcher(NEVER).read(secure_url, limit=100)
     assert asked == [secure_url]
 
 

@@ -22,7 +22,7 @@ _TOP_LEVEL_KEY = re.compile(r"^(\w+):", re.MULTILINE)
 _COMMON_KEYS = frozenset(
     {
         *("changed", "deprecations", "diff", "exception", "failed", "invocation", "msg", "skipped", "warnings"),
-        *("module_stderr", "module_stdout", "rc", "unreachable"),
+        *("ansible_parsed", "module_stderr", "module_stdout", "rc", "unreachable"),
         *("ansible_job_id", "finished", "results_file", "started"),
     }
 )

@@ -157,6 +157,7 @@ def test_root_runs_no_file_of_another_user(cluster: Cluster) -> None:
     assert set(host.run(f"stat --format=%U {paths}").split()) == {"root"}
 
 
+@soak
 def test_settings_of_ansible_reach_the_modules(cluster: Cluster) -> None:
     del cluster.members["etcd2"]
     host = cluster.hosts["etcd1"]

@@ -133,6 +133,7 @@ def test_the_archive_of_the_log_goes_on_without_a_gap(cluster: Cluster, release:
     assert not cluster.hosts["etcd1"].run("ls /etc/etcd | grep [.]py$ || true")
 
 
+@soak
 def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> None:
     """Release 3b8250f9 has its own programs for fencing, reboots and backups, at paths that its units use."""
     del cluster.members["etcd3"]

@@ -45,9 +45,15 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
-        module.fail_json(msg=str(error), remedy=error.remedy, **error.details, **hide_secret_options(module))
+        # Ansible prints this message as it is, and it may quote a key or value of a client.
+        module.fail_json(
+            msg=without_control_characters(str(error)),
+            remedy=error.remedy,
+            **error.details,
+            **hide_secret_options(module),
+        )
     except errors as error:
-        module.fail_json(msg=str(error), remedy="", **hide_secret_options(module))
+        module.fail_json(msg=without_control_characters(str(error)), remedy="", **hide_secret_options(module))
     for warning in result.pop("warnings", ()):
         module.warn(without_control_characters(warning))
     if not module._diff:

@@ -37,7 +37,8 @@
 
 # ufw.yml or firewalld.yml
 - name: Open the port in the firewall
-  ansible.builtin.include_tasks: "{{ 'ufw' if __dnsmasq_firewall.name == 'ufw' else 'firewalld' }}.yml"
+  ansible.builtin.include_tasks:
+    file: "{{ 'ufw' if __dnsmasq_firewall.name == 'ufw' else 'firewalld' }}.yml"
   when:
     - etcd_firewall | default(false) | bool
     - dnsmasq_state == 'present'

@@ -4,6 +4,6 @@
 ---
 # The host reports the name of its firewall, so the name must not become part of a path.
 - name: Open the ports in the firewall
-  ansible.builtin.include_tasks: >-
-    {{ role_path }}/tasks/install/{{ 'ufw' if __etcd_plan.closed_ports.firewall == 'ufw' else 'firewalld' }}.yml
+  ansible.builtin.include_tasks:
+    file: "{{ role_path }}/tasks/install/{{ 'ufw' if __etcd_plan.closed_ports.firewall == 'ufw' else 'firewalld' }}.yml"
   when: __etcd_plan.closed_ports | length > 0

@@ -59,6 +59,17 @@ def forgotten_secrets() -> t.Iterator[None]:
     masker.__init__()
 
 
+def test_the_message_of_an_error_has_no_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
+    """Since ansible-core 2.19, the controller prints a copy of it that action plugins cannot change."""
+
+    def fail(module: AnsibleModule) -> dict[str, t.Any]:
+        raise Refused("The lock is held by \x1b[4m.")
+
+    with patch_module_args({"_ansible_remote_tmp": "/tmp"}), pytest.raises(SystemExit):
+        run_module(fail, ArgumentSpec({}))
+    assert "\\u001b" not in capsys.readouterr().out
+
+
 def test_a_part_of_an_option_can_be_masked(capsys: pytest.CaptureFixture[str]) -> None:
     assert "mirror-password" not in run(capsys)["url"]
 

@@ -124,6 +124,7 @@ def test_fails_with_a_sentence_for_each_source(tmp_path: Path, capfd: pytest.Cap
     assert "http://127.0.0.1:1/etcd: SHA256SUMS cannot be fetched (Connection refused)." in result["msg"]
     assert [attempt["ok"] for attempt in result["attempts"]] == [False, False]
     assert result["remedy"]
+    result.pop("_ansible_new_secrets", None)  # ansible-core 2.22 removes this, and masks what it lists
     assert "geheim" not in json.dumps(result)
 
 

@@ -66,7 +66,8 @@ def test_directories_and_own_binaries_are_taken_over(root: Path) -> None:
     assert corrections(paths) == dict.fromkeys(("etc", "opt", "bin", "bin/etcd"), "take-over")
     assert correct_unsafe_paths(paths, check_mode=False) == predicted
     assert correct_unsafe_paths(paths, check_mode=False) == []
-    assert subprocess.run(["ls", "etc"], user="nobody", group=65534, capture_output=True, check=False).returncode == 0
+    as_nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+    assert subprocess.run([*as_nobody, "ls", "etc"], capture_output=True, check=False).returncode == 0
 
 
 def test_a_path_of_someone_else_is_refused_before_anything_changes(root: Path) -> None:

@@ -163,14 +163,17 @@ registrations:
   elements: dict
 exists:
   description: Whether the token exists.
+  version_added: 1.1.0
   returned: if the registry was asked for the token
   type: bool
 full:
   description: Whether RV(size) members have registered.
+  version_added: 1.1.0
   returned: if the registry was asked for the token
   type: bool
 usable:
   description: Whether the token can be used to bootstrap a cluster.
+  version_added: 1.1.0
   returned: if the registry was asked for the token
   type: bool
 problem:

@@ -70,9 +70,9 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
         for host in sorted(SIDES["fra"], key=lambda host: host == leader):
             podman(cluster.hosts[host], "kill")
         before = {host: cluster.hosts[host].server().pid for host in SIDES["ams"]}
-        cluster.play(FAILOVER, "--check", etcd_failover_to="ams", fails=None)
+        cluster.play(FAILOVER, "--check", etcd_failover_to="ams")
         assert {host: cluster.hosts[host].server().pid for host in SIDES["ams"]} == before
-        cluster.play(FAILOVER, etcd_failover_to="ams", fails=None)
+        cluster.play(FAILOVER, etcd_failover_to="ams")
         assert serves(cluster, "ams")
     finally:
         writer.stop()
@@ -85,7 +85,7 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
 
     # The way back, without a run for both data centers before: neither cluster knows of the other.
     routes(cluster, "add", "ams")
-    cluster.play(FAILOVER, etcd_failover_to="fra", fails=None)
+    cluster.play(FAILOVER, etcd_failover_to="fra")
     assert serves(cluster, "fra")
     assert serves(cluster, "ams"), "no program can prevent that"
     routes(cluster, "del", "ams")
@@ -95,7 +95,7 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
     assert voters(cluster, "fra") == set(SIDES["fra"])
 
     routes(cluster, "add", "fra")
-    cluster.play(FAILOVER, etcd_failover_to="ams", fails=None)
+    cluster.play(FAILOVER, etcd_failover_to="ams")
     put: t.Final = ". /etc/etcd/etcdctl.env; for n in 1 2 3; do /etc/etcd/release/etcdctl put only-here $n; done"
     podman(cluster.hosts["etcd1"], "exec", "bash", "-c", put)
     routes(cluster, "del", "fra")

@@ -2,7 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# The lost data center is expected to be unreachable, so that must not decide the exit status of the run.
+- name: Observe the host
+  ansible.builtin.import_tasks: observe.yml
+  ignore_unreachable: "{{ __etcd_is_lost_datacenter }}"
+
+- name: Go on without the hosts that are lost
+  ansible.builtin.meta: end_host
+  when: __etcd_observed is unreachable
+
 - name: Let the other data center serve
-  ansible.builtin.import_tasks: converge.yml
+  ansible.builtin.import_tasks: plan.yml
   vars:
     __etcd_operation: failover

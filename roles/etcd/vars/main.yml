@@ -19,6 +19,11 @@ __etcd_inventory_dir: >-
   {{ inventory_dir if inventory_dir | default('') | string is abs
   else (__etcd_first_inventory if __etcd_first_inventory is directory else __etcd_first_inventory | dirname) }}
 
+# A failover that has no host in etcd_failover_to must fail, even if it reaches no host at all.
+__etcd_is_lost_datacenter: >-
+  {{ etcd_datacenter | string not in ['', etcd_failover_to | string] and etcd_failover_to | string in
+  ansible_play_hosts_all | map('extract', hostvars) | map(attribute='etcd_datacenter', default='') | map('string') }}
+
 __etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
 # Defaults by deployment. Only the selected entry is evaluated.
 __etcd_services:

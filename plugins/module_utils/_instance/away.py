@@ -16,6 +16,8 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import shlex
 import sys
 import typing as t
 
@@ -26,17 +28,22 @@ from .host_tool import HostTool, is_stable_interpreter, stable_interpreter_path
 COMMAND, OPTIONS = "away", "away.json"
 LINK = "/usr/local/sbin/etcd-away"
 
+# A shell script, because fapolicyd denies Python scripts outside the directories that it trusts. To Python, the shell
+# commands are a string: the etcd-away of an instance from before the host tool runs this file with Python.
 _SCRIPT = """\
+#!/bin/sh
 # Managed by quorum.etcd. Starts the host tool for this instance.
-import os
-import sys
-
-if sys.argv[1:2] == ["--fence"]:
-    subcommand = ["fence", {config_dir!r}, *sys.argv[2:]]
-else:
-    subcommand = ["drain", {config_dir!r}, "--called-as", os.path.basename(sys.argv[0]), *sys.argv[1:]]
-os.execv(sys.executable, [sys.executable, "-I", "-B", "-X", "utf8", {tool!r}, *subcommand])
+''':'
+python={python}
+if [ "$1" = --fence ]; then
+  shift
+  exec "$python" -I -B -X utf8 {tool} fence {config_dir} "$@"
+fi
+exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" "$@"
+'''
+__import__("os").execv("/bin/sh", ["sh", *__import__("sys").argv])
 """
+_INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
 
 
 class AwayCommand:
@@ -49,7 +56,10 @@ class AwayCommand:
         self._options_path = os.path.join(config_dir, OPTIONS)
         self._options = options
         self._tool = tool
-        self._script = _SCRIPT.format(config_dir=config_dir, tool=tool.path)
+
+    def _render(self, python: str) -> str:
+        paths = {"python": python, "config_dir": self._config_dir, "tool": self._tool.path}
+        return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
 
     def missing(self) -> bool:
         """Return whether a part of the command is missing, outdated, or open to changes by another user."""
@@ -59,11 +69,12 @@ class AwayCommand:
             if find_untrusted(self.path) or find_untrusted(self._options_path):
                 return True
             options = read_options(self._config_dir)
-            shebang, _newline, script = read_text(self.path).partition("\n")
+            script = read_text(self.path)
+            python = "".join(shlex.split("".join(_INTERPRETER.findall(script))))
             is_current = (
-                script == self._script
+                script == self._render(python)
                 and os.access(self.path, os.X_OK)
-                and is_stable_interpreter(shebang[len("#!") :].partition(" ")[0])
+                and is_stable_interpreter(python)
                 and {**options, **self._options} == options  # an observation does not know all options
                 and os.path.lexists(self.link)
                 and self._tool.is_current()
@@ -84,7 +95,7 @@ class AwayCommand:
         reclaim_directory(self._config_dir, service_user)
         self._tool.install(service_user)
         write_whole(self._options_path, json.dumps(self._options), 0o600)
-        write_whole(self.path, f"#!{stable_interpreter_path(sys.executable)} -I\n{self._script}", 0o755)
+        write_whole(self.path, self._render(stable_interpreter_path(sys.executable)), 0o755)
         if not os.path.lexists(self.link):
             os.makedirs(os.path.dirname(self.link), exist_ok=True)
             os.symlink(self.path, self.link)

@@ -54,6 +54,15 @@ def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:
     assert run(command.link, "--back") == [1, "drain", config_dir, "--called-as", "etcd-away", "--back"]
     assert run(command.path, "--wait=5") == [1, "drain", config_dir, "--called-as", "away", "--wait=5"]
     assert run(command.path, "--fence", "--watch") == [1, "fence", config_dir, "--watch"]
+    as_python = run(sys.executable, "-I", command.path, "--module", "server")
+    assert as_python == [1, "drain", config_dir, "--called-as", "away", "--module", "server"]
+
+
+def test_the_script_is_a_shell_script(tmp_path: Path) -> None:
+    """fapolicyd denies Python scripts that it does not trust, by their first line."""
+    command = make_command(tmp_path)
+    command.write()
+    assert Path(command.path).read_text().startswith("#!/bin/sh\n")
 
 
 def test_it_is_written_again_with_another_tool(tmp_path: Path) -> None:
@@ -103,7 +112,7 @@ def test_it_has_the_name_of_python_that_an_upgrade_keeps(tmp_path: Path, monkeyp
     assert command.missing(), "one of an earlier version is corrected"
     command.write()
     assert not command.missing()
-    assert Path(command.path).read_text().startswith(f"#!{default} -I\n")
+    assert Path(command.path).read_text().count(f"\npython={default}\n") == 1
 
 
 def test_a_program_of_that_name_is_left_alone(tmp_path: Path) -> None:

@@ -466,6 +466,27 @@ class ObservedPolicy:
 
 
 @dataclasses.dataclass(frozen=True)
+class FenceRecord:
+    """The peer URLs of the members, by name, and the IDs that a cluster had before it was restored."""
+
+    members: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    former_ids: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedFence:
+    """What fencing finds on the host of a member in one of two data centers."""
+
+    record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
+    stop: str = ""
+    doubt: str = ""
+    problems: t.Tuple[str, ...] = ()
+    related_ids: t.Tuple[str, ...] = ()
+    serving_peers: t.Tuple[str, ...] = ()
+    watcher: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedHost:
     """The observed state of one instance. ``nonce`` is a new random value for each observation."""
 
@@ -488,6 +509,7 @@ class ObservedHost:
     firewall: t.Optional[ObservedFirewall] = None
     other_backups: t.Tuple[ObservedBackup, ...] = ()
     policy: t.Optional[ObservedPolicy] = None
+    fence: t.Optional[ObservedFence] = None
     unsafe_paths: t.Tuple[UnsafePath, ...] = ()
     wal_neighbours: t.Tuple[str, ...] = ()
 
@@ -573,6 +595,7 @@ class Desired:
     registry if ``bootstrap`` is ``discovery``, and ``registry`` is whether its address is known. ``first_start`` are
     variables that only a first start reads. ``user`` is the system user of a systemd unit, else empty.
     ``managed_release``: the role installs the release. ``stands_by``: the member stays a learner.
+    ``fence_record`` is ``None`` if the run leaves fencing as it is.
     """
 
     host: str
@@ -594,6 +617,7 @@ class Desired:
     registry: bool = True
     managed_release: bool = True
     stands_by: bool = False
+    fence_record: t.Optional[FenceRecord] = None
     first_start: t.Dict[str, str] = dataclasses.field(default_factory=dict)
 
 

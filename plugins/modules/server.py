@@ -229,6 +229,13 @@ options:
     description: A hexadecimal ID of the run, which is noted with its changes.
     type: str
     version_added: 1.1.0
+  fence_record:
+    description:
+      - With O(state=started), the former members and IDs of the cluster that fencing has to know, as in
+        RV(quorum.etcd.server_info#module:server.fence.record).
+      - If this is set, the unit that checks the running member is also started if it is missing or outdated.
+    type: dict
+    version_added: 1.1.0
   former_boot:
     description:
       - With O(state=back), the boot ID that the machine had before, see
@@ -413,9 +420,10 @@ from ..module_utils._instance.relocation import Places, how_far, planned
 from ..module_utils._instance.schedule import Schedule
 from ..module_utils._instance.startup_files import digests
 from ..module_utils._instance.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
-from ..module_utils._model import fill, hides
+from ..module_utils._model import FenceRecord, decode, fill, hides
 from ..module_utils._rollout.absence import change_absence
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
+from ..module_utils._rollout.fencing import update_fencing
 from ..module_utils._rollout.handover import Handover
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.update import ServerUpdate
@@ -462,6 +470,7 @@ def server_spec() -> ArgumentSpec:
         "failed_peers": {"type": "list", "elements": "str", "default": []},
         "last_change": {"type": "float"},
         "run": {"type": "str"},
+        "fence_record": {"type": "dict"},
         "former_boot": {"type": "str"},
         "reason": {"type": "str"},
         "host_tool": {"type": "str", "no_log": True},
@@ -580,7 +589,11 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         request = dataclasses.replace(
             request, environment={**request.environment, **digests(request.environment, on_host)}
         )
-        return ServerUpdate(context, request, phase=params["phase"], check_mode=module.check_mode).run()
+        result = ServerUpdate(context, request, phase=params["phase"], check_mode=module.check_mode).run()
+        if params["fence_record"] is not None and not result.waiting:
+            record = decode(FenceRecord, params["fence_record"])
+            result.actions += update_fencing(context, request, record, module.run_command, check_mode=module.check_mode)
+        return result
     if params["state"] == "stopped":
         return UpdateResult(actions=stop(context.service, check_mode=module.check_mode, for_good=False))
     if params["state"] == "unadopted":

@@ -754,6 +754,56 @@ server:
           description: Whether fapolicyd is active, which only lets programs run that it trusts.
           type: bool
           sample: false
+    fence:
+      description:
+        - What fencing finds when it asks the current and former members of the cluster.
+        - V(null) unless the member is in one of two data centers.
+      type: dict
+      version_added: 1.1.0
+      contains:
+        record:
+          description: What the member knows about its cluster before a restore or a failover.
+          type: dict
+          contains:
+            members:
+              description: The peer URLs of the former members, by name.
+              type: dict
+              sample: {fra1: "https://10.0.0.1:2380"}
+            former_ids:
+              description: The former IDs of the cluster.
+              type: list
+              elements: str
+              sample: [cdf818194e3a8c32]
+        stop:
+          description: Why the member must not run. Empty unless the other data center has taken over.
+          type: str
+          sample: ""
+        doubt:
+          description: Why a stopped member would not start, without proof that the other data center serves.
+          type: str
+          sample: ""
+        problems:
+          description: What keeps the member from finding out whether the other data center serves.
+          type: list
+          elements: str
+          sample: []
+        related_ids:
+          description: The IDs of other clusters that answer and were restored from the same origin.
+          type: list
+          elements: str
+          sample: []
+        serving_peers:
+          description: The names of the members that answer for such a cluster, if that cluster has quorum.
+          type: list
+          elements: str
+          sample: []
+        watcher:
+          description:
+            - The state of the unit that checks a running member, which is V(running), V(outdated), V(missing) or
+              V(failing).
+            - Empty if the member is not running.
+          type: str
+          sample: running
     untrusted:
       description:
         - The reasons why peers could not connect to the server after a restart, by peer, because one would not accept

@@ -144,6 +144,11 @@ RETURN:
         type: list
         elements: str
         sample: [etcd2 (a newer kernel is installed)]
+      fencing:
+        description: With two data centers, why members are fenced, and what keeps fencing from working.
+        type: list
+        elements: str
+        sample: []
       changes:
         description: The last changes that this collection has made, the newest first.
         type: list

@@ -135,6 +135,7 @@ def host_plan(
         server={
             **server_options(spec, desired),
             "cluster_id": cluster_plan.cluster_id,
+            **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
             or any(step.get("action") not in (None, "remove", DESTROY, CERTIFY) for step in steps),
         },

@@ -24,6 +24,7 @@ from ._desired.validate_cluster import check_steps
 from ._desired.variables import MemberSpec, identity_of
 from ._host_plan import Cluster
 from ._owner import NamedCluster, claim, own_copies, own_directory, with_former_ids
+from ._planner.fencing import find_lost_members
 from ._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from ._planner.refusals import Refusals
 from ._planner.steps import plan_steps
@@ -68,6 +69,8 @@ def prepare_tls(
     refuse_cut_off(cluster, change)
     spec = cluster.specs[0]
     directory = open_directory(spec.tls_dir)
+    joining = map(desired_member, cluster.specs) if spec.datacenter else ()
+    lost = find_lost_members(cluster.observed.values(), joining, spec.remove)
 
     def secured_and_planned() -> tuple[Secured, Plan]:
         secured = secure(
@@ -78,6 +81,7 @@ def prepare_tls(
             now,
             complete=complete,
             new_authority=spec.tls_new_authority and not cluster.round,
+            has_lost_members=bool(lost),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
         return secured, make_plan(cluster, secured, others, check_mode=check_mode)

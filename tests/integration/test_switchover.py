@@ -12,7 +12,6 @@ import itertools
 import threading
 import time
 import typing as t
-from pathlib import Path
 
 import pytest
 
@@ -22,8 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switch
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import KEY, Lock
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.datadir import mark_restored
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fence import TAKEN_OVER, guard
 from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
 from ansible_collections.quorum.etcd.plugins.module_utils._waiting import in_parallel
 from ansible_collections.quorum.etcd.tests.integration.link import Side
@@ -212,25 +209,3 @@ def test_it_does_not_begin_without_the_whole_other_side(clusters: Clusters) -> N
     with pytest.raises(Refused, match="b1 is not healthy"):
         change_sides(cluster, coming.values(), leaving.values(), timeout=0)
     assert sum(member.is_learner for member in cluster.client().members()) == 1
-
-
-@pytest.mark.parametrize("version", ["3.6.16", "3.7.3"])
-def test_a_member_does_not_start_once_another_cluster_has_taken_over(
-    clusters: Clusters, version: str, tmp_path: Path
-) -> None:
-    cluster, _leaving, _coming = two_sides(clusters, version, 1)
-    first, second = cluster.servers["n1"], cluster.servers["b1"]
-    (tmp_path / "etcd.env").write_text(f'ETCD_DATA_DIR="{first.data}"\n')
-    options = {"service": "no-such", "deployment": "systemd", "config_dir": str(tmp_path), "data_dir": "/nowhere"}
-    assert guard(options, watches=False) == 0, "both are in its cluster"
-    second.stop()
-    first.stop()
-    assert guard(options, watches=False) == 0, "silence keeps nobody from starting"
-    second.wipe()
-    second.start(ETCD_INITIAL_CLUSTER=f"b1={second.peer_url}")
-    cluster.wait_healthy("b1")
-    assert guard(options, watches=False) == TAKEN_OVER
-    first.start()
-    eventually(lambda: guard(options, watches=False) == TAKEN_OVER, why="also while it runs")
-    mark_restored(str(first.data), [cluster.client("b1").status().cluster_id])
-    assert guard(options, watches=False) == 0, "it was made from that one"

@@ -151,8 +151,9 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
         finally:
             hosts[1].run("touch /run/done")
     assert checking.returncode == 0
-    assert [host.run("systemctl show etcd-fence --property=MainPID,ActiveState") for host in hosts] == fences
     for host in hosts:
+        watcher = host.run("cat /proc/$(systemctl show etcd-fence --property=MainPID --value)/cmdline")
+        assert "/opt/etcd/quorum-etcd.pyz" in watcher
         assert "/opt/etcd/quorum-etcd.pyz" in host.run("cat /etc/etcd/away")
     hosts[0].run("systemctl start etcd-backup")
     moment = time.time()

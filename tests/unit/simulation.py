@@ -24,6 +24,7 @@ import dataclasses
 import random
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
     cluster_id,
     gate,
@@ -34,7 +35,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import next_change
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fence import Answer, successor
 from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Desired,
     Member,
@@ -188,6 +188,10 @@ class Data:
     def voters(self) -> set[str]:
         return set(self.urls) - self.learners
 
+    @property
+    def has_served(self) -> bool:
+        return any(entry.kind == "publish" for entry in self.log)
+
     def follow(self, other: Data) -> None:
         self.log, self.urls, self.term, self.learners = other.log, dict(other.urls), other.term, other.learners
 
@@ -303,7 +307,10 @@ class World:
         return self._elect(self.chance.choice(able)) if able else None
 
     def _peers(self, config: Data) -> list[Host]:
-        return [host for host in self.group(config.cluster, config) if host.data and host.data.member in config.voters]
+        """Return the voters that run, and that the member with this data can reach."""
+        place = next((host.place for host in self.hosts if host.data is config), "")
+        near = [host for host in self.group(config.cluster, config) if host.place == place]
+        return [host for host in near if host.data and host.data.member in config.voters]
 
     def _has_quorum(self, config: Data) -> bool:
         return config.member in config.voters and len(self._peers(config)) >= quorum(len(config.voters))
@@ -590,14 +597,28 @@ class World:
                 self._publish(host)
 
     def is_fenced(self, host: Host, *, runs: bool) -> bool:
-        """Whether the other data center serves. Members that are silent do not count."""
+        """Return whether the rules of fencing keep a member from running."""
         data = host.data
         if data is None or not self.datacenters:
             return False
-        others = {self.homes[one] for one in {*data.urls, *data.others} if one in self.homes}
-        seen = [one.data for one in self.hosts if one.number in others and one.process and one.place == host.place]
-        answers = [Answer(one.cluster, len(one.voters)) for one in seen if one and one.member in one.voters]
-        return bool(successor((data.cluster, *data.former), answers, runs=runs))
+        listed = {self.homes.get(member) for member in data.urls}
+        known = listed | {self.homes.get(member) for member in data.others}
+        answers = [
+            fencing.Answer(
+                fencing.Peer(other.name, peer_url(other.number), other.number in listed),
+                other.data.cluster,
+                has_served=other.data.has_served,
+                has_quorum=leader is not None and leader.place == other.place,
+            )
+            for other in self.hosts
+            if other is not host and other.number in known and other.place == host.place
+            if other.process and other.data
+            for leader in [self.leader(other.data.cluster)]
+        ]
+        member = fencing.LocalMember(data.cluster, data.former, data.member in data.learners, data.has_served)
+        return bool(
+            fencing.reason_to_stop(member, answers) or (not runs and fencing.reason_to_stay_down(member, answers))
+        )
 
     def look_around(self) -> None:
         """Members that run do so every few seconds, in any order."""

@@ -412,11 +412,15 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
         raise invalid
     if url.scheme == "http":
         return t.cast("_Http", plain)
-    secure = http.client.HTTPSConnection(host, port, timeout=connection.timeout, context=_tls_context(connection))
+    secure = http.client.HTTPSConnection(host, port, timeout=connection.timeout, context=tls_context(connection))
     return t.cast("_Http", secure)
 
 
-def _tls_context(connection: Connection) -> ssl.SSLContext:
+def tls_context(connection: Connection) -> ssl.SSLContext:
+    """Build a TLS context that accepts the same certificates as etcd.
+
+    :raises InvalidInput: a file cannot be read.
+    """
     try:
         context = ssl.create_default_context(cafile=connection.ca_path)
     except OSError as error:

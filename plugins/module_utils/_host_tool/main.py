@@ -34,10 +34,9 @@ def main(arguments: t.Sequence[str]) -> int:
 
         return drain.main(arguments[1], arguments[2:])
     if subcommand == "fence":
-        from .._instance.away import read_options
-        from .._instance.fence import guard
+        from . import fence
 
-        return guard(read_options(arguments[1]), watches="--watch" in arguments)
+        return fence.main(arguments[1], arguments[2:])
     if subcommand in ("snapshot", "log", "keep"):
         from .._archive import program as backup
 

@@ -4,14 +4,10 @@
 
 """Stop one member for a reboot or start it again, as the module ``server`` does with ``away`` and ``back``."""
 
-# The host tool has no AnsibleModule.run_command.
-# pylint: disable=ansible-bad-function
-
 from __future__ import annotations
 
 import dataclasses
 import os
-import subprocess
 import traceback
 import typing as t
 
@@ -24,6 +20,7 @@ from .._instance.host_tool import DEFAULT_DIRECTORY
 from .._rollout.absence import change_absence
 from .._rollout.local import build_context, run_locked
 from .._snapshot.programs import variables_in
+from .commands import run_command
 
 # The defaults of the module's options that away.json does not have.
 _DEFAULTS: dict[str, t.Any] = {
@@ -34,7 +31,6 @@ _DEFAULTS: dict[str, t.Any] = {
     "wait_for_quorum": True,
     "start_timeout": 120.0,
 }
-_EXIT_NOT_FOUND = 127  # as in shells
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,23 +75,3 @@ def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connec
         client_cert=environment.get("ETCDCTL_CERT") or None,
         client_key=environment.get("ETCDCTL_KEY") or None,
     )
-
-
-def run_command(
-    args: list[str], *, cwd: str | None = None, data: str | None = None, environ_update: dict[str, str] | None = None
-) -> tuple[int, str, str]:
-    """Run a command, and return its exit status, standard output and standard error."""
-    try:
-        done = subprocess.run(
-            args,
-            cwd=cwd,
-            input=data or "",
-            env={**os.environ, **(environ_update or {})},
-            capture_output=True,
-            text=True,
-            errors="replace",
-            check=False,
-        )
-    except OSError as error:
-        return _EXIT_NOT_FOUND, "", str(error)
-    return done.returncode, done.stdout, done.stderr

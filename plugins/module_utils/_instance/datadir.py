@@ -25,6 +25,7 @@ from .._log_record import Fields, fields, message, number
 from .._model import ObservedData
 from .._pinned import open_pinned, pinned_directory, read_pinned
 from .._snapshot.files import RESTORED, restored
+from .fence_record import read_record
 from .owner import refuse_foreign_link
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
 
@@ -114,7 +115,7 @@ def members_in(path: str) -> dict[str, dict[str, t.Any]]:
 
 def known_members(path: str) -> dict[str, str]:
     """The members that a cluster has, or had before it was restored, by name, with a peer URL of each."""
-    members = dict(restored(path).members)
+    members = dict(read_record(path).members)
     with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # there is none, or it changes
         members.update(
             {member["name"]: member["peerURLs"][0] for member in members_in(path).values() if "name" in member}

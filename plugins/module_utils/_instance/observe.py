@@ -29,6 +29,7 @@ from .._model import (
     ObservedBackup,
     ObservedData,
     ObservedEndpoint,
+    ObservedFence,
     ObservedFiles,
     ObservedHost,
     ObservedPath,
@@ -43,6 +44,7 @@ from .._version import Version
 from . import containers as _containers
 from . import datadir as _datadir
 from . import environment as _environment
+from . import fence as _fence
 from . import firewall as _firewall
 from . import performance as _performance
 from . import policy as _policy
@@ -51,6 +53,7 @@ from . import system as _system
 from .certificates import Reader, observed_certificates
 from .datadir import damage
 from .environment import variable_of
+from .fence_watcher import has_fencing, observe_watcher
 from .files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
 from .mounts import is_below, missing_mounts
@@ -63,6 +66,7 @@ from .systemd import SystemdService
 from .unit import is_stateless_unit
 from .unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
 
+_FENCE_TIMEOUT_SECONDS = 2.0
 _LOG_LINES = 200
 _MAX_WAL_NEIGHBOURS = 3
 _LOG_MARGIN = 2.0  # seconds
@@ -185,9 +189,28 @@ def observe(
         other_backups=tuple(kept[1:]),
         firewall=_firewall.observe(ports) if ports else None,
         policy=policy,
+        fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
     )
+
+
+def _observe_fence(
+    instance: Instance, files: ObservedFiles, data: ObservedData, process: ObservedProcess | None, run: RunCommand
+) -> ObservedFence | None:
+    """Make the check that the member's unit makes, and observe the watcher of a running member."""
+    if os.geteuid() or not has_fencing(files.unit, instance.service):  # only root can read the data
+        return None
+    observed = _fence.check(
+        instance.service,
+        data.path,
+        data.wal_path,
+        files.environment or {},
+        paths_of(instance, files.unit or ""),
+        is_running=process is not None,
+        seconds=_FENCE_TIMEOUT_SECONDS,
+    )
+    return dataclasses.replace(observed, watcher=observe_watcher(instance.service, run)) if process else observed
 
 
 def _paths_to_verify(

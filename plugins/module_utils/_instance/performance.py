@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import re
 import time
@@ -22,6 +23,7 @@ from .._finding import LEADER_CHANGES, Metrics, ObservedPeer, ObservedPerformanc
 from .._model import Member, ObservedHost
 from .._snapshot.progress import processor_times
 from .._waiting import in_parallel
+from .peer_tls import peer_connection
 from .service import Service
 
 # --- The memory that a process may still use ---
@@ -140,12 +142,11 @@ def _refusal(url: str, connection: Connection) -> str:
 
 def _connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
     """The server's TLS files for peers; ``None`` if they are not all on this host."""
-    kind = "ETCD_PEER_CLIENT_" if environment.get("ETCD_PEER_CLIENT_CERT_FILE") else "ETCD_PEER_"
-    names = ("ETCD_PEER_TRUSTED_CA_FILE", f"{kind}CERT_FILE", f"{kind}KEY_FILE")
-    paths = [on_host(environment[name]) for name in names if environment.get(name)]
-    if len(paths) < len(names) or not all(map(os.path.exists, paths)):
+    connection = peer_connection(environment, on_host)
+    paths = (connection.ca_path, connection.client_cert, connection.client_key)
+    if not all(path and os.path.exists(path) for path in paths):
         return None
-    return Connection(paths[0], paths[1], paths[2], timeout=TIMEOUT)
+    return dataclasses.replace(connection, timeout=TIMEOUT)
 
 
 def probe(

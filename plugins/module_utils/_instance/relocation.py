@@ -35,6 +35,7 @@ from .._model import DataMove, decode, encode, size_text
 from .._pinned import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._snapshot.files import RESTORED
 from .datadir import is_held, move_aside
+from .fence_record import FILE_NAME as FENCE_RECORD
 from .files import ADOPTED, PREVIOUS, Files
 from .mounts import is_below, missing_mounts, mounts
 from .owner import Owner, make_directory, refuse_foreign_link
@@ -43,6 +44,7 @@ from .wal import identity, last_entry, segments
 _MOVES = "moves.json"
 _ORIGIN = "places.json"
 _TEMPORARY = ".tmp"  # etcd ignores such files, and makes new ones
+_NOTES = {RESTORED: 0o600, FENCE_RECORD: 0o644}  # the files of the collection in a data directory, with their modes
 _SNAPSHOTS = os.path.join("member", "snap")
 _RESERVE = 128 << 20  # bytes; etcd allocates two files of its log in advance
 _BLOCK = 1 << 20
@@ -194,7 +196,8 @@ def _others(target: str, before: Places, after: Places) -> str:
     """What is in the way of the member's data. A new data directory has nothing else, as etcd's user gets all of it."""
     names = [os.path.join(target, name) for name in _content(target)]
     if target != after.log:
-        others = [name for name in _content(after.data) if name != "member" and RESTORED not in name]
+        others = [name for name in _content(after.data) if not any(note in name for note in _NOTES)]
+        others = [name for name in others if name != "member"]
         names += [os.path.join(after.data, name) for name in others]
     return (_copied_by_hand(before, after) or f"{names[0]} is already there") if names else ""
 
@@ -265,10 +268,11 @@ def carry(
     for move in found:
         with changing(move.path, f"moved to {move.target}", DataError):
             _mirror(move.path, move.target, keep)
-    marks = [os.path.join(places.data, RESTORED) for places in (before, after)]
-    if before.data != after.data and os.path.exists(marks[0]):
-        with changing(marks[1], "written", DataError), pinned_directory(after.data) as directory:
-            write_whole(os.path.join(directory, RESTORED), read_pinned(marks[0]), 0o600)
+    for name, mode in _NOTES.items():
+        source, target = (os.path.join(places.data, name) for places in (before, after))
+        if before.data != after.data and os.path.exists(source):
+            with changing(target, "written", DataError), pinned_directory(after.data) as directory:
+                write_whole(os.path.join(directory, name), read_pinned(source), mode)
 
 
 def _copy_attributes(source_path: str, target_path: str) -> None:
@@ -401,7 +405,8 @@ def _remove(directory: str) -> None:
         data = directory[: -len(_SNAPSHOTS) - 1]
         doomed += [os.path.dirname(directory), data]
         with contextlib.suppress(FileNotFoundError), pinned_directory(data) as pinned:
-            remove_file(os.path.join(pinned, RESTORED))
+            for name in _NOTES:
+                remove_file(os.path.join(pinned, name))
     for path in doomed:
         with contextlib.suppress(OSError), pinned_directory(os.path.dirname(path)) as parent:
             os.rmdir(os.path.join(parent, os.path.basename(path)))

@@ -29,7 +29,7 @@ _ADDED_LATER = re.compile(
     r"|^ExecStop=-\+/bin/sh .*/away --wait=.*\nTimeoutStopSec=.*\n"
     r"|^RestartForceExitStatus=.*\n"
     r"|(?<=^ExecStartPre=\+/bin/sh -c ')if find .*; exit; fi; "
-    r"|^  --property=.* \\\n"  # the sandbox of the fencing watcher
+    r"|^  --property=.* \\\n"  # the sandbox and restart policy of the fencing watcher
     r"|^(?:CapabilityBoundingSet|AmbientCapabilities)=CAP_DAC_OVERRIDE\n|^  --cap-add=DAC_OVERRIDE \\\n"
 )
 _DIRECTIVE = re.compile(r"([A-Z]\w+)=(.*)")

@@ -7,14 +7,15 @@
 from __future__ import annotations
 
 import dataclasses
-import itertools
 import typing as t
 
+from ...module_utils._cluster.lineage import choose_token
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, listed_members, member_id, quorum
 from ...module_utils._model import NOSPACE, Desired, Status, size_text
 from ...module_utils._table import variable_option
 from ...module_utils._version import Version
 from .base import PlannerBase, move_aside_hint, space_of
+from .fencing import find_latest_id
 from .plan import (
     BACKUP,
     DEFRAGMENT,
@@ -37,7 +38,6 @@ MIN_SIZE, MIN_FREE = 100 << 20, 45
 # No cluster writes faster than this for long, so revisions of a restored cluster are higher than all before.
 _REVISIONS_PER_SECOND = 100_000
 _LEAST_BUMP = 1_000_000_000
-_DRAWN = 1000  # tokens
 
 
 class OperationsPlanner(PlannerBase):
@@ -171,12 +171,18 @@ class OperationsPlanner(PlannerBase):
         leader = self._leader()
         leading = next((host for host, seen in self.observed.items() if leader and seen.data.member_id == leader), "")
         others = [url for desired in self.desired if desired.host != leading for url in desired.peer_urls]
-        known = [*source.former_ids, *(one for observed in self.observed.values() for one in observed.data.ids)]
+        latest_id = self._find_latest_id()
         self.observed = {host: decommissioned(observed) for host, observed in self.observed.items()}
         self._select_proxies(None)
         self.desired = tuple(desired for desired in self.desired if desired.name not in self.options.remove)
         self._refuse_newer_snapshot()
-        token = self._newer_token(known, 0 if takes_over else _DRAWN // 50)
+        token = choose_token(
+            fresh_token(self.options.cluster, self.observed),
+            [desired.peer_urls for desired in self.desired],
+            latest_id,
+            is_fenced=bool(self.options.datacenter),
+            is_first_failover=takes_over,
+        )
         ids = {desired.host: member_id(desired.peer_urls, token) for desired in self.desired}
         self.cluster_id = cluster_id(ids.values())
         age = max(max(host_observed.clock for host_observed in self.observed.values()) - source.time, 0)
@@ -221,21 +227,13 @@ class OperationsPlanner(PlannerBase):
         )
         return self._build_plan(RESTORE, tuple(turn for turn in turns if turn.steps))
 
-    def _newer_token(self, known: t.Iterable[str], rank: int) -> str:
-        """A token that gives the cluster a greater ID than all ``known`` ones: so members see which cluster is newer.
-
-        ``rank`` is how much greater, from 0 on. Of two data centers that were restored while they were cut off from
-        each other, it decides.
-        """
-        drawn = fresh_token(self.options.cluster, self.observed)
-        newest = max(int(one or "0", 16) for one in known)
-        greater: dict[int, str] = {}
-        numbers = itertools.count()
-        while len(greater) < _DRAWN:
-            token = f"{drawn}-{next(numbers)}"
-            identifier = int(cluster_id(member_id(desired.peer_urls, token) for desired in self.desired), 16)
-            greater.update({identifier: token} if identifier > newest else {})
-        return greater[sorted(greater)[rank]]
+    def _find_latest_id(self) -> str:
+        """Return the ID that the ID of the restored cluster has to follow."""
+        restored_ids = self.options.source.former_ids
+        if self.options.datacenter:
+            return find_latest_id(self.observed.values(), restored_ids)
+        known = [*restored_ids, *(known_id for observed in self.observed.values() for known_id in observed.data.ids)]
+        return max(known, key=lambda known_id: int(known_id or "0", 16))
 
     def _provide(self, source: Source, **kept: t.Any) -> Step:
         """A host makes the snapshot. ``kept`` says whether it keeps the file, or copies it to the controller."""

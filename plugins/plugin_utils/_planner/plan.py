@@ -17,6 +17,7 @@ from ...module_utils._instance.unit import unit_changes, unit_drift
 from ...module_utils._model import (
     Change,
     Desired,
+    FenceRecord,
     Member,
     ObservedData,
     ObservedFiles,
@@ -24,6 +25,7 @@ from ...module_utils._model import (
     ObservedService,
     UnsafePath,
 )
+from .fencing import fencing_drift
 
 _PRIVATE = "0700"
 
@@ -94,6 +96,7 @@ class PlanOptions:
     value are only written with ``overwrite_keys``, and those that the source lacks are deleted with ``delete_keys``.
     ``destroy`` has the names of the clusters to destroy; ``delete_data`` deletes their data, too.
     ``switchover_to`` is the data center that takes over from the other one, ``failover_to`` the one that is left.
+    ``datacenter`` is that of the first host. Members are fenced if it is not empty.
     ``backup_dir`` is where hosts have snapshots.
     """
 
@@ -116,6 +119,7 @@ class PlanOptions:
     allow_data_loss: bool = False
     switchover_to: str = ""
     failover_to: str = ""
+    datacenter: str = ""
     backup_dir: str = ""
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
@@ -221,7 +225,8 @@ class Plan:
 
     ``cluster_id`` is etcd's ID of the cluster, empty before a first start. No other cluster may be changed by the
     plan. ``names`` are the names, by host, that members keep in this run although others are desired. ``later`` are
-    forecasts of the plans for the next steps of an upgrade.
+    forecasts of the plans for the next steps of an upgrade. ``fence_record`` is what the members have to know for
+    fencing, if the plan updates that.
     """
 
     cluster: str
@@ -233,6 +238,7 @@ class Plan:
     cluster_id: str = ""
     names: dict[str, str] = dataclasses.field(default_factory=dict)
     later: tuple[Plan, ...] = ()
+    fence_record: FenceRecord | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -317,6 +323,7 @@ def decommissioned(observed: ObservedHost) -> ObservedHost:
         ),
         process=None,
         local=None,
+        fence=None,
         listeners=tuple(listener for listener in observed.listeners if listener.port not in ports),
     )
 
@@ -378,6 +385,7 @@ def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
         changes.append(Change("package managers and needrestart", "may restart the server", "kept from it"))
     if not observed.files.away:
         changes.append(Change("command etcd-away", "missing or outdated", "written"))
+    changes += fencing_drift(desired, observed)
     if observed.service.keeper is not None:
         changes.append(Change(str(observed.service.keeper), "starts another server with the same data", "stopped"))
     return tuple(changes)

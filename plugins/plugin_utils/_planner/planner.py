@@ -20,6 +20,7 @@ from ...module_utils._table import aligned
 from ...module_utils._version import Version
 from .adoption import start_hint
 from .base import move_aside_hint
+from .fencing import describe_problems
 from .plan import (
     BACKUP,
     CONVERGE,
@@ -37,6 +38,7 @@ from .plan import (
     with_name,
 )
 from .sides import SidesPlanner
+from .versions import REPLAYS_REMOVALS, hosts_that_fail_after_removal
 from .with_quorum import QuorumPlanner
 
 
@@ -70,6 +72,7 @@ class _Planner(QuorumPlanner, SidesPlanner):
             self._leave_learners_alone()
         if self.options.operation != CONVERGE:
             return self.operate()
+        self.warnings += describe_problems(self.observed, repairs=True)
         self._ignore_unused_servers()
         members = self._members()
         self._refuse_loopback_names()
@@ -77,10 +80,21 @@ class _Planner(QuorumPlanner, SidesPlanner):
         self._refuse_unusable_data(members, but=(*self.options.replace, *self.options.remove))
         self._select_proxies(members)
         if members is not None:
-            return self._with_backup(self._converge(members))
+            record = self._plan_fencing(members)
+            self._warn_of_removal_bug()
+            return dataclasses.replace(self._with_backup(self._converge(members)), fence_record=record)
         self._refuse_unusable_data()
         self._leave_learners_alone()
         return self._recover() if self.desired else self._build_plan("nothing", ())
+
+    def _warn_of_removal_bug(self) -> None:
+        """Warn if members are removed, or may be in a switchover, while a release with the bug runs."""
+        hosts = hosts_that_fail_after_removal(self.observed)
+        if hosts and (self.options.datacenter or self.options.remove or self.options.replace):
+            self.warnings.append(
+                f"{', '.join(hosts)}: etcd before {REPLAYS_REMOVALS} may not start again after a member was removed, "
+                f"which a switchover does, too. Upgrade to {REPLAYS_REMOVALS} or newer first"
+            )
 
     def _leave_learners_alone(self) -> None:
         """Without a quorum, members that stand by can do nothing for it. They follow once the others serve."""

@@ -654,11 +654,27 @@ Members that join, move or leave:
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then this again.
+    version:
+      reason: >-
+        {subject} cannot take over: {hosts} would not restart reliably afterwards, because of a bug in etcd before
+        {version}
+      remedy: Set etcd_version to {version} or newer, run quorum.etcd.site, and then this again.
     no-quorum:
       reason: "{subject} cannot take over: the cluster has no quorum that could hand over"
       remedy: >-
         Run quorum.etcd.site. If the other data center is lost, run quorum.etcd.failover with -e
         etcd_failover_to={subject}.
+
+  lost-members-unfenced:
+    page: |
+      Members that were lost in a failover learn about it from the members whose addresses they know. Without any of
+      these members, the lost data center would serve again when it returns.
+    reason: >-
+      {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
+      change their addresses
+    remedy: >-
+      Bring the lost hosts back and run quorum.etcd.site without this change. If they are gone for good, erase their
+      data and run with {option}.
 
   datacenter-not-lost:
     page: |

@@ -10,11 +10,14 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.health import health_of, obstacles
-from ...module_utils._model import Desired, Member
+from ...module_utils._model import Desired, FenceRecord, Member
+from ...module_utils._table import printable
 from .._desired.datacenters import STANDS_BY
+from .fencing import changes_peer_tls, describe_lost, find_lost, find_witnesses, forget_option, merge_records
 from .operations import OperationsPlanner
 from .order import MembershipForecast, OrderingPlanner, PendingChanges
 from .plan import CONVERGE, SWITCHOVER, Plan, Step, Turn
+from .versions import REPLAYS_REMOVALS, hosts_that_fail_after_removal
 from .without_quorum import NoQuorumPlanner
 
 
@@ -29,6 +32,9 @@ class SidesPlanner(OrderingPlanner, OperationsPlanner, NoQuorumPlanner):
             self.refusals.refuse("datacenter-not-ready/no-quorum", to)
         listed = self._assign(members)
         self._refuse_unready(coming, listed, members)
+        unsafe = hosts_that_fail_after_removal(self.observed)
+        if unsafe:
+            self.refusals.refuse("datacenter-not-ready/version", to, hosts=", ".join(unsafe), version=REPLAYS_REMOVALS)
         takers = [listed[desired.host] for desired in coming]
         others = [member for member in members if not member.is_learner and member not in takers]
         if not others and not any(member.is_learner for member in takers):
@@ -64,7 +70,9 @@ class SidesPlanner(OrderingPlanner, OperationsPlanner, NoQuorumPlanner):
             self.options = dataclasses.replace(self.options, operation=CONVERGE)
             self.notes.append(f"{to} serves already")
             return None if late else self._build_plan("nothing", ())
-        healthy = next(filter(self._healthy, self.observed), "")
+        # Members that this run cannot log in to may still answer on their peer ports.
+        serving_peers = [name for host in self.observed.values() if host.fence for name in host.fence.serving_peers]
+        healthy = next(filter(self._healthy, self.observed), "") or printable("".join(serving_peers[:1]))
         if healthy:
             self.refusals.add("datacenter-not-lost/quorum", to, hosts=healthy)
         for host in self.absent:
@@ -86,6 +94,31 @@ class SidesPlanner(OrderingPlanner, OperationsPlanner, NoQuorumPlanner):
         steps = tuple(Step(host, "stop", "what it writes from now on would be lost") for host in lost)
         turns = (Turn(steps, "nothing serves any more"), *made.turns) if steps else made.turns
         return dataclasses.replace(made, turns=turns, warnings=tuple(self.warnings))
+
+    def _plan_fencing(self, members: t.Sequence[Member]) -> FenceRecord | None:
+        """Give all members the same record of former members, and keep the lost members fenced."""
+        if not self.options.datacenter:
+            return None
+        record = merge_records(self.observed.values(), self.cluster_id, self.options.remove)
+        self.desired = tuple(dataclasses.replace(desired, fence_record=record) for desired in self.desired)
+        lost = find_lost(record, [*members, *self.desired])
+        if not lost:
+            return record
+        self.warnings.append(describe_lost(lost))
+        on_hosts, named = self._assign(members).values(), set(self.options.remove)
+        staying: list[Member | Desired] = [desired for desired in self.desired if desired.name not in named]
+        staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+        known_to_lost = merge_records(self.observed.values(), self.cluster_id)
+        witnesses = find_witnesses(known_to_lost, members)
+        if witnesses and not find_witnesses(known_to_lost, staying):
+            option = forget_option([*self.options.remove, *lost])
+            self.refusals.add("lost-members-unfenced", ", ".join(lost), witnesses=", ".join(witnesses), option=option)
+        if any(changes_peer_tls(desired, self.observed[desired.host]) for desired in self.desired):
+            self.warnings.append(
+                f"the TLS settings for peers change. If {', '.join(lost)} and this cluster no longer accept each "
+                "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
+            )
+        return record
 
     def _refuse_unready(
         self, coming: t.Sequence[Desired], listed: t.Mapping[str, Member], members: t.Sequence[Member]

@@ -22,6 +22,9 @@ VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
 # Older releases store a promotion in only one of their two stores and forget it: there, members join as voters.
 PROMOTES = Version(3, 5, 20)
 
+# Earlier releases of 3.6 may not start once a member that was promoted has been removed (etcd-io/etcd issue 20340).
+REPLAYS_REMOVALS = Version(3, 6, 4)
+
 # The first minor version whose downgrade is enabled by a request.
 DOWNGRADES = (3, 6)
 # Minor versions that cannot read everything that their predecessor writes to the log.
@@ -104,3 +107,9 @@ def _up(after: Version, data: ObservedData) -> VersionPath:
         return VersionPath("v2-data-left/keys" if data.v2_keys else "v2-data-left/writes", {"path": data.path})
     needs = after[:2] >= FORGETS_V2_REQUESTS or (after[:2] == FORGETS_V2_KEYS and data.v2_reads)
     return VersionPath(snapshot=max(data.v2_index if needs else 0, data.promotion_index))
+
+
+def hosts_that_fail_after_removal(observed: t.Mapping[str, ObservedHost]) -> list[str]:
+    """Return the hosts whose release of etcd may not start again after the removal of a promoted member."""
+    versions = {host: observation.version for host, observation in observed.items()}
+    return [host for host, version in versions.items() if version and Version(3, 6, 0) <= version < REPLAYS_REMOVALS]

@@ -18,6 +18,7 @@ from ...module_utils._model import Member, ObservedHost, Space, fill, size_text
 from .._desired.datacenters import STANDS_BY
 from .._desired.variables import cluster_id_of, ids_of
 from .._findings.findings import APPLIED, Server, findings_of
+from .._planner.fencing import describe_lost, describe_problems, find_lost_members
 from .._restore_source import HostBackup, backups_on, own_backups
 from .._tls.own import first_expiry
 
@@ -102,6 +103,7 @@ class ClusterStatus:
     something was last stored in the restic repository (epoch), and ``not_stored`` which hosts cannot, and why.
     ``fullest`` is the database that is closest to its quota, and ``free`` what defragmenting it would give back.
     ``changes`` are the last ones, the newest first. ``reboots`` are the hosts whose machines need a reboot, and why.
+    ``fencing`` describes the members that are fenced, and what keeps fencing from working.
     """
 
     name: str
@@ -123,6 +125,7 @@ class ClusterStatus:
     findings: tuple[Finding, ...] = ()
     changes: tuple[ClusterChange, ...] = ()
     reboots: tuple[str, ...] = ()
+    fencing: tuple[str, ...] = ()
     unidentified: tuple[str, ...] = ()
     parts: tuple[ClusterStatus, ...] = ()
 
@@ -279,6 +282,7 @@ def _status_of(
     own = own_backups(identity, kept)[1]
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
     fullest, free = max(_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
+    lost = find_lost_members(observed.values())
     return ClusterStatus(
         name=name,
         id=cluster,
@@ -300,6 +304,7 @@ def _status_of(
         free=free,
         findings=findings_of(name, servers),
         changes=_changes(observed),
+        fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
         ),

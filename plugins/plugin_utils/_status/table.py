@@ -45,6 +45,7 @@ def _text_below(title: str, status: ClusterStatus, now: float) -> str:
     text += [f"  {finding}" for finding in status.findings]
     text += aligned(lines)
     text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
+    text += [f"  {line}" for line in status.fencing]
     soon = [
         row.name for row in status.rows if row.valid_until is not None and row.valid_until - now < SOON.total_seconds()
     ]

@@ -52,6 +52,7 @@ def secure(
     *,
     complete: bool,
     new_authority: bool = False,
+    has_lost_members: bool = False,
     refusals: Refusals,
 ) -> Secured:
     """Give the specs of one cluster their connections.
@@ -61,6 +62,7 @@ def secure(
     :param complete: whether every member was observed.
     :param new_authority: whether to replace the authorities, if no change of them is under way: by those in the
         directory, if somebody has named it for this run and members do not know them, or else by new ones.
+    :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
     :raises PlanRefused: there is no directory, or members trust authorities that are not in it.
     :raises InvalidInput: a file of the directory cannot be used.
     """
@@ -69,9 +71,8 @@ def secure(
     if not directory.is_named:
         refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
 
-    secured = functools.partial(
-        _secured, specs, observed, change, directory, now, refusals, complete=complete, new_authority=new_authority
-    )
+    flags = {"complete": complete, "new_authority": new_authority, "has_lost_members": has_lost_members}
+    secured = functools.partial(_secured, specs, observed, change, directory, now, refusals, **flags)
     try:
         return secured(renews=True)
     except InvalidInput as error:
@@ -90,6 +91,7 @@ def _secured(
     *,
     complete: bool,
     new_authority: bool,
+    has_lost_members: bool,
     renews: bool,
 ) -> Secured:
     cluster, trusts = specs[0].cluster, directory.trusts()
@@ -128,12 +130,13 @@ def _secured(
     _refuse_required_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
-    certificates_needed = needed(specs, observed, trusts, now, complete=complete, renews=renews)
+    may_drop_peer_ca = complete and not has_lost_members
+    certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
     if certificates_needed.changed:
         update = dataclasses.replace(update, forget=True)
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
-        certificates_needed = needed(specs, observed, trusts, now, complete=complete, renews=renews)
+        certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
     signers = [directory_after.authority(kind, now).certificate for kind in certificates_needed.signers]
     for signer in signers:
         for spec in specs:
@@ -146,6 +149,11 @@ def _secured(
         f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
     )
     notes = [note] if new_authority and is_trusted and is_changing else []
+    if has_lost_members and trusts[PEERS].previous:
+        notes.append(
+            "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
+            "It is dropped once they have rejoined, or were named in etcd_remove_members"
+        )
     for kind, trust in trusts.items():
         end = certificates.not_after(trust.authority)
         if end - now < SOON:

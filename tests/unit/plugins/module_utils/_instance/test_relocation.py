@@ -39,6 +39,7 @@ FILES = {
     "member/snap/db": b"keys",
     "member/snap/0000000000000001-0000000000000002.snap": b"members",
     "restored": b"1",
+    "fencing.json": b"{}",
 }
 EVERYTHING = {**FILES, "log": b"entries"}
 

@@ -15,6 +15,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired
@@ -23,7 +24,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._restore_source import SURVIVORS, find_source
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS
+from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    OPTIONS as WITHOUT_DATACENTERS,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
     Host,
     Run,
@@ -35,6 +39,12 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import (
 )
 
 SIDES = {"fra": (1, 2, 3), "ams": (4, 5, 6)}
+OPTIONS = dataclasses.replace(WITHOUT_DATACENTERS, datacenter="fra")
+
+
+@pytest.fixture(autouse=True)
+def _quick_restores(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
 
 
 class Two:

@@ -65,6 +65,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_adoption import packaged, unmanaged
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_cold_start import denying
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_fencing import after_failover
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_other_clusters import parted, taken
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_space import GIB, QUOTA, grown
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
@@ -784,6 +785,19 @@ CASES: dict[str, Case] = {
             "quorum.etcd.failover with -e etcd_failover_to=": lambda _scene: FAILOVER,
         },
         {"operation": SWITCHOVER},
+    ),
+    "datacenter-not-ready/version": Case(
+        lambda: at_version(changing_sides(), 2, "3.6.3"),
+        {"Set etcd_version to 3.6.4 or newer": lambda scene: at_version(scene, 2, "3.6.16")},
+        {"operation": SWITCHOVER},
+    ),
+    "lost-members-unfenced": Case(
+        after_failover,
+        {
+            "Bring the lost hosts back and run quorum.etcd.site without this change": lambda _scene: {"remove": ()},
+            "-e etcd_remove_members=etcd1,fra1": again,
+        },
+        {"datacenter": "ams", "remove": ("etcd1",)},
     ),
     "datacenter-not-lost/quorum": Case(
         changing_sides,

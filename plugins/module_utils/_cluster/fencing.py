@@ -1,0 +1,132 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide whether a member may run, so that two data centers never serve at the same time. Pure.
+
+1. Before a member starts, and every ten seconds while it runs, it asks all current and former members of its cluster
+   for their cluster ID.
+2. The member stops, or does not start, if a verified answer comes from a later restore of its cluster that has quorum.
+3. While its own cluster is down, a voter also does not start if it finds another restore of its cluster that may
+   still be in use, or an unknown server at the address of a current member.
+
+Only rule 2 can take down a cluster that serves, and it needs a certificate from the CA for peers. Rule 3 covers the
+cases in which the two data centers no longer accept each other's certificates.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .lineage import is_related, is_successor
+
+# The states of the watcher, the unit that checks a running member.
+RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing"
+
+
+@dataclasses.dataclass(frozen=True)
+class Peer:
+    """A member that is asked. ``is_listed`` is false for a member that the cluster only had before a restore."""
+
+    name: str
+    url: str
+    is_listed: bool
+
+    def __str__(self) -> str:
+        return f"{self.name} ({self.url})"
+
+
+@dataclasses.dataclass(frozen=True)
+class Answer:
+    """What the server at the address of a peer has answered. All fields are empty if nothing answers there.
+
+    :param cluster_id: set only if the server has a certificate that the member would accept from a peer.
+    :param has_served: the cluster has had quorum at some time.
+    :param has_quorum: the cluster has quorum now.
+    :param rejection: why a server that is running there could not be verified or understood.
+    :param is_unresolved: the host name of the peer could not be resolved.
+    """
+
+    peer: Peer
+    cluster_id: str = ""
+    has_served: bool = False
+    has_quorum: bool = False
+    rejection: str = ""
+    is_unresolved: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class LocalMember:
+    """The member that asks.
+
+    :param former_ids: the IDs that its cluster had before it was restored.
+    :param has_served: its cluster has had quorum with this data.
+    """
+
+    cluster_id: str
+    former_ids: tuple[str, ...] = ()
+    is_learner: bool = False
+    has_served: bool = True
+
+
+def override_path(service: str) -> str:
+    """Return the file with which an operator lifts rule 3 on a host until the next reboot."""
+    return f"/run/{service}-fence.override"
+
+
+def is_suspicious(member: LocalMember, answer: Answer) -> bool:
+    """Return whether an answer may fence the member. Without such an answer, nobody has to be asked about quorum."""
+    if answer.cluster_id == member.cluster_id:
+        return False
+    if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id):
+        return True
+    return answer.peer.is_listed and bool(answer.cluster_id or answer.rejection)
+
+
+def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
+    """Return why the member must not run (rule 2), or an empty string."""
+    for answer in answers:
+        if answer.has_quorum and is_successor(member.cluster_id, answer.cluster_id):
+            return _describe_takeover(answer)
+    return ""
+
+
+def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
+    """Return why the member must not bring up its cluster (rule 3), or an empty string."""
+    own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
+    if own_cluster_serves or member.is_learner:
+        return ""
+    for answer in answers:
+        if not is_suspicious(member, answer) or answer.cluster_id in member.former_ids:
+            continue
+        if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id):
+            if answer.has_quorum:
+                return _describe_takeover(answer)
+            if answer.has_served and is_successor(member.cluster_id, answer.cluster_id):
+                return f"{answer.peer} is in cluster {answer.cluster_id}, which has replaced this cluster"
+        elif member.has_served:  # during a restore, other members still run what they had before
+            return f"{_describe_stranger(answer)}, so the other data center may have taken over"
+    return ""
+
+
+def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterator[str]:
+    """Describe each answer that shows a split brain, or from which the member cannot tell whether there is one."""
+    for answer in answers:
+        is_unrelated = bool(answer.cluster_id) and not is_related(member.cluster_id, answer.cluster_id)
+        if answer.rejection or (is_unrelated and answer.peer.is_listed):
+            yield _describe_stranger(answer)
+        elif answer.has_quorum and is_successor(answer.cluster_id, member.cluster_id):
+            yield f"{answer.peer} still serves as the older cluster {answer.cluster_id}"
+        elif answer.is_unresolved and answer.peer.is_listed:
+            yield f"the address of {answer.peer} cannot be resolved"
+
+
+def _describe_takeover(answer: Answer) -> str:
+    return f"the other data center serves now: {answer.peer} is in cluster {answer.cluster_id}"
+
+
+def _describe_stranger(answer: Answer) -> str:
+    if answer.rejection:
+        return f"the server at the address of {answer.peer} cannot be identified ({answer.rejection})"
+    return f"the server at the address of {answer.peer} is in the unknown cluster {answer.cluster_id}"

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tell from two cluster IDs whether one cluster was restored from the other. Pure.
+
+etcd derives the ID of a restored cluster from the peer URLs and a token. A restore tries tokens until the new ID is
+slightly greater than the old ID. Clusters with the same origin therefore have IDs that are close together, and the
+greater ID belongs to the later restore. The ID of an unrelated cluster is random.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import itertools
+import typing as t
+
+_ID_COUNT = 1 << 64
+
+STEP = 1 << 46
+"""The width of the range in which a restore places the new ID. A restore tries 262,144 tokens on average."""
+
+_RELATED_STEPS = 32  # a restore advances the ID by two steps at most
+_COARSE_STEP_DIVISOR = 256
+
+
+def distance(cluster_id: str, other_id: str) -> int:
+    """Return how far ``other_id`` is ahead of ``cluster_id``. IDs wrap around, like serial numbers (RFC 1982)."""
+    half = _ID_COUNT // 2
+    return (int(other_id, 16) - int(cluster_id, 16) + half) % _ID_COUNT - half
+
+
+def is_related(cluster_id: str, other_id: str) -> bool:
+    """Return whether two clusters are the same, or have the same origin."""
+    return abs(distance(cluster_id, other_id)) <= _RELATED_STEPS * STEP
+
+
+def is_successor(cluster_id: str, other_id: str) -> bool:
+    """Return whether the cluster ``other_id`` has the same origin as ``cluster_id``, and was restored later."""
+    return is_related(cluster_id, other_id) and distance(cluster_id, other_id) > 0
+
+
+def choose_token(
+    prefix: str, peer_urls: t.Iterable[t.Iterable[str]], after_id: str, *, is_fenced: bool, is_first_failover: bool
+) -> str:
+    """Return a token that gives a restored cluster an ID that follows ``after_id``.
+
+    :param peer_urls: the peer URLs of each member.
+    :param is_fenced: whether the members check the ID of other clusters. If not, any greater ID will do, which is
+        quicker to find.
+    :param is_first_failover: whether standby members take over. Their ID is lower than the ID from any other kind of
+        restore. If the lost data center is restored while it cannot see them, that later restore therefore wins.
+    """
+    after = int(after_id or "0", 16)
+    step = STEP if is_fenced else max(STEP, (_ID_COUNT - after) // _COARSE_STEP_DIVISOR)
+    lowest = after + 1 + (0 if is_first_failover else step)
+    return _search_token(prefix, tuple("".join(sorted(urls)).encode() for urls in peer_urls), lowest, step)
+
+
+@functools.lru_cache(maxsize=None)  # a run makes the same plan twice if it also creates a CA
+def _search_token(prefix: str, members: tuple[bytes, ...], lowest: int, width: int) -> str:
+    """Compute IDs like ``quorum.cluster_id``, but without converting them to strings, which takes half of the time."""
+    sha1 = hashlib.sha1
+    for number in itertools.count():
+        token = f"{prefix}-{number}".encode()
+        member_ids = sorted([sha1(urls + token).digest()[:8] for urls in members])
+        cluster_id = int.from_bytes(sha1(b"".join(member_ids)).digest()[:8], "big")
+        if (cluster_id - lowest) % _ID_COUNT < width:
+            break
+    return token.decode()

@@ -1,0 +1,109 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The subcommand ``fence``: check a member before it starts, or watch it while it runs. Messages go to the journal."""
+
+from __future__ import annotations
+
+import functools
+import os
+import sys
+import time
+import typing as t
+
+from .._cluster.fencing import override_path
+from .._files import read_text
+from .._instance.away import COMMAND, read_options
+from .._instance.environment import QUOTED, RAW
+from .._instance.fence import check
+from .._instance.relocation import Places
+from .._instance.unit import on_host
+from .._model import ObservedFence
+from .._table import printable
+from .commands import run_command
+
+EXIT_FENCED = 69
+"""The only exit status that keeps a member from starting. A check that cannot run must not take a cluster down."""
+
+_START_TIMEOUT_SECONDS = 2.0
+_WATCH_TIMEOUT_SECONDS = 40.0  # longer than a resolver needs to fall back to its third server
+_WATCH_INTERVAL_SECONDS = 10.0
+_RESTART_SECONDS = 60.0
+
+
+def main(config_dir: str, arguments: t.Sequence[str]) -> int:
+    """Return ``EXIT_FENCED`` if the member must not start, and otherwise 0."""
+    options = read_options(config_dir)
+    return _watch(options) if "--watch" in arguments else _check_start(options)
+
+
+def _check_start(options: t.Mapping[str, str]) -> int:
+    service = options["service"]
+    output = run_command(["systemctl", "show", "--property=ActiveExitTimestampMonotonic,NRestarts", service])[1]
+    shown = dict(line.partition("=")[::2] for line in output.splitlines())
+    stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
+    # A member that ran until a moment ago counts as running, so that a restart cannot take down a cluster that serves.
+    is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
+    observed = _check(options, is_running=is_restart, seconds=_START_TIMEOUT_SECONDS)
+    if observed.stop:
+        _log(f"{service} is not started, because {observed.stop}. Run quorum.etcd.site for both data centers.")
+    elif observed.doubt:
+        _log(
+            f"{service} is not started, because {observed.doubt}. Run quorum.etcd.site for both data centers. If you "
+            f"are sure that no failover has happened, run `touch {override_path(service)}` and start it again."
+        )
+    else:
+        return 0  # the watcher logs the problems
+    # systemd 243 to 245 restarts a unit whose condition has failed. Only a stop job ends that loop.
+    if int(shown.get("NRestarts") or 0):
+        _stop(service)
+    return EXIT_FENCED
+
+
+def _watch(options: t.Mapping[str, str]) -> int:
+    """Check the member until it has to stop. Log each problem when it begins, and when all have ended."""
+    tool = _identify_tool()
+    reported: tuple[str, ...] = ()
+    # The first check is brief: systemd before 243 ignores the check before the start.
+    seconds = _START_TIMEOUT_SECONDS
+    while True:
+        observed = _check(options, is_running=True, seconds=seconds)
+        if observed.stop:
+            _log(f"Stopping {options['service']}, because {observed.stop}. Run quorum.etcd.site for both data centers.")
+            return _stop(options["service"])
+        for problem in observed.problems:
+            if problem not in reported:
+                _log(f"Fencing is incomplete: {problem}.")
+        if reported and not observed.problems:
+            _log("Fencing works again.")
+        reported, seconds = observed.problems, _WATCH_TIMEOUT_SECONDS
+        time.sleep(_WATCH_INTERVAL_SECONDS)
+        if _identify_tool() != tool:
+            launcher = os.path.join(options["config_dir"], COMMAND)
+            os.execv(launcher, [launcher, "--fence", "--watch"])  # noqa: S606 - root's own script
+
+
+def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) -> ObservedFence:
+    text = read_text(os.path.join(options["config_dir"], "etcd.env"))
+    environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
+    places = Places.of(environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR"))
+    convert = functools.partial(on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
+    return check(options["service"], *places, environment, convert, is_running=is_running, seconds=seconds)
+
+
+def _identify_tool() -> int:
+    """Return the inode number of the host tool, which changes when a run installs another version."""
+    return os.stat(sys.argv[0]).st_ino
+
+
+def _stop(service: str) -> int:
+    status, _output, error = run_command(["systemctl", "stop", "--no-block", f"{service}.service"])
+    if status:
+        _log(f"{service} could not be stopped: {error.strip()}")
+    return status
+
+
+def _log(message: str) -> None:
+    sys.stderr.write(f"{printable(message)}\n")
+    sys.stderr.flush()

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Bring the fencing of a member up to date, without restarting the member."""
+
+from __future__ import annotations
+
+import os
+
+from .._cluster.fencing import MISSING, OUTDATED
+from .._errors import DataError
+from .._files import changing
+from .._instance.fence_record import read_record, write_record
+from .._instance.fence_watcher import has_fencing, observe_watcher, repair_watcher
+from .._model import FenceRecord, RunCommand
+from .context import Context, UpdateRequest
+
+
+def update_fencing(
+    context: Context, request: UpdateRequest, record: FenceRecord, run: RunCommand, *, check_mode: bool
+) -> list[str]:
+    """Write the record of former members, and repair the watcher. Return what was changed.
+
+    :raises DataError: the record cannot be written.
+    :raises ServiceError: the watcher cannot be started.
+    """
+    actions = []
+    service = context.service.observed()
+    # Any other file in a data directory without data would make the directory look like a damaged member.
+    has_data = os.path.isdir(os.path.join(request.data_dir, "member"))
+    if has_data and read_record(request.data_dir) != record:
+        actions.append("write the former members for fencing")
+        if not check_mode:
+            with changing(request.data_dir, "written", DataError):
+                write_record(request.data_dir, record)
+    if service.main_pid and has_fencing(request.unit, service.name):
+        state = observe_watcher(service.name, run)
+        if state in (MISSING, OUTDATED):
+            actions.append(f"start {service.name}-fence, which is {state}")
+            if not check_mode:
+                repair_watcher(service.name, request.unit, state, run)
+    return actions

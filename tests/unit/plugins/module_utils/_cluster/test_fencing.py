@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import (
+    Answer,
+    LocalMember,
+    Peer,
+    find_problems,
+    reason_to_stay_down,
+    reason_to_stop,
+)
+
+ANCESTOR, SIBLING, OWN, SUCCESSOR, UNRELATED = "a100", "a200", "a300", "a400", "7000000000000000"
+MEMBER = LocalMember(OWN, (ANCESTOR,))
+LISTED, FORMER = Peer("ams1", "https://ams1:2380", is_listed=True), Peer("fra2", "https://fra2:2380", is_listed=False)
+STOPS, STAYS_DOWN, RUNS = "stops", "stays down", "runs"
+
+
+def serving(peer: Peer, cluster_id: str) -> Answer:
+    return Answer(peer, cluster_id, has_served=True, has_quorum=True)
+
+
+def outcome(member: LocalMember, *answers: Answer) -> str:
+    return STOPS if reason_to_stop(member, answers) else STAYS_DOWN if reason_to_stay_down(member, answers) else RUNS
+
+
+@pytest.mark.parametrize(
+    ("answer", "expected", "is_problem"),
+    [
+        (Answer(LISTED), RUNS, False),
+        (Answer(LISTED, is_unresolved=True), RUNS, True),
+        (Answer(FORMER, is_unresolved=True), RUNS, False),
+        (Answer(LISTED, OWN, has_served=True), RUNS, False),
+        (serving(LISTED, SUCCESSOR), STOPS, False),
+        (serving(FORMER, SUCCESSOR), STOPS, False),
+        (Answer(LISTED, SUCCESSOR, has_served=True), STAYS_DOWN, False),
+        pytest.param(Answer(LISTED, SUCCESSOR), RUNS, False, id="a failover was killed before it had quorum"),
+        (serving(FORMER, SIBLING), STAYS_DOWN, True),
+        (Answer(FORMER, SIBLING, has_served=True), RUNS, False),
+        (serving(LISTED, ANCESTOR), RUNS, True),
+        (serving(FORMER, UNRELATED), RUNS, False),
+        pytest.param(serving(LISTED, UNRELATED), STAYS_DOWN, True, id="an earlier release has made the failover"),
+        (Answer(LISTED, rejection="TLS"), STAYS_DOWN, True),
+        (Answer(FORMER, rejection="TLS"), RUNS, True),
+    ],
+)
+def test_each_answer(answer: Answer, expected: str, is_problem: bool) -> None:
+    assert outcome(MEMBER, answer) == expected
+    assert bool(list(find_problems(MEMBER, [answer]))) == is_problem
+
+
+def test_doubt_keeps_nobody_out_of_a_cluster_that_serves() -> None:
+    rejected = Answer(LISTED, rejection="TLS")
+    assert outcome(MEMBER, rejected, serving(LISTED, OWN)) == RUNS
+    assert outcome(MEMBER, rejected, Answer(LISTED, OWN, has_served=True)) == STAYS_DOWN
+    assert outcome(MEMBER, serving(LISTED, SUCCESSOR), serving(LISTED, OWN)) == STOPS
+
+
+def test_a_learner_only_stops_for_a_successor() -> None:
+    learner = dataclasses.replace(MEMBER, is_learner=True)
+    assert outcome(learner, Answer(LISTED, rejection="TLS")) == RUNS
+    assert outcome(learner, serving(LISTED, SUCCESSOR)) == STOPS
+
+
+def test_restored_members_start_while_others_still_run_something_else() -> None:
+    restored = dataclasses.replace(MEMBER, has_served=False)
+    assert outcome(restored, serving(LISTED, UNRELATED)) == RUNS
+    assert outcome(restored, serving(FORMER, SIBLING)) == STAYS_DOWN

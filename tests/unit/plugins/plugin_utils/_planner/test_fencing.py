@@ -1,0 +1,101 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs keep lost members fenced, and report what prevents that."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ansible_collections.quorum.etcd.plugins.module_utils._model import FenceRecord, ObservedFence
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.fencing import find_latest_id, find_lost_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._status.table import table
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    Scene,
+    actions,
+    at_version,
+    warned,
+)
+from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
+
+RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
+
+
+def after_failover() -> Scene:
+    """Return a cluster in which etcd1 has taken over from fra1, and two members have joined since."""
+    scene = Scene()
+    for number in (1, 2, 3):
+        scene.change(number, fence=ObservedFence(RECORD, watcher="running"))
+    return scene
+
+
+def status_of(scene: Scene) -> str:
+    return table(cluster_status("etcd", scene.observed, {}, {host: host for host in scene.observed}))
+
+
+def test_lost_members_are_named_until_they_are_removed() -> None:
+    scene = after_failover()
+    plan = scene.plan(datacenter="ams")
+    assert not plan.turns
+    assert "-e etcd_remove_members=fra1" in warned(plan)
+    assert "fra1 did not rejoin" in status_of(scene)
+    assert find_lost_members(scene.observed.values()) == ["fra1"]
+    plan = scene.plan(datacenter="ams", remove=("fra1",))
+    assert "did not rejoin" not in warned(plan)
+    assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
+    assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
+
+
+def test_a_member_without_the_record_gets_it() -> None:
+    plan = after_failover().change(3, fence=ObservedFence(watcher="running")).plan(datacenter="ams")
+    assert (actions(plan), plan.fence_record) == ([{"etcd3": "sync_files"}], RECORD)
+
+
+def test_the_last_address_that_the_lost_members_know_stays() -> None:
+    assert after_failover().refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["fra1"]}
+    moved = after_failover().set_desired(1, peer_urls=("http://10.0.7.1:2380",))
+    assert moved.refusal(datacenter="ams") == {"lost-members-unfenced": ["fra1"]}
+    assert after_failover().plan(datacenter="ams", remove=("etcd2",)).turns
+
+
+def test_other_tls_files_cause_a_warning() -> None:
+    scene = after_failover().set_desired(0, settings={"ETCD_PEER_TRUSTED_CA_FILE": "/new/ca.crt"})
+    assert "the TLS settings for peers change" in warned(scene.plan(datacenter="ams"))
+
+
+def test_a_watcher_is_repaired_without_a_restart() -> None:
+    scene = after_failover().change(2, "fence", watcher="missing").change(3, "fence", watcher="failing")
+    plan = scene.plan(datacenter="ams")
+    assert actions(plan) == [{"etcd2": "sync_files"}]
+    assert "etcd3: fencing does not work" in warned(plan)
+    assert "etcd2: fencing does not work" in status_of(scene)
+
+
+def test_a_problem_of_several_hosts_is_shown_once() -> None:
+    scene = after_failover()
+    for number in (1, 3):
+        scene.change(number, "fence", problems=("it \x1b[2J fails",))
+    for text in (warned(scene.plan(datacenter="ams")), status_of(scene)):
+        assert text.count("etcd1, etcd3: fencing is incomplete") == 1
+        assert "\x1b" not in text
+
+
+def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:
+    scene = at_version(Scene(), 2, "3.6.3")
+    assert "before 3.6.4" not in warned(scene.plan())
+    assert "etcd2: etcd before 3.6.4" in warned(scene.plan(remove=("etcd3",)))
+
+
+def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:
+    own, later, foreign = "1000000000000000", "1000000000000009", "f000000000000000"
+    template = Scene().observed["etcd1"]
+    hosts = [
+        dataclasses.replace(template, data=dataclasses.replace(template.data, cluster_id=cluster_id))
+        for cluster_id in (own, foreign)
+    ]
+    assert find_latest_id(hosts, [own]) == own
+    assert find_latest_id([], [own, "9"]) == own
+    seen = dataclasses.replace(hosts[0], fence=ObservedFence(related_ids=(later,)))
+    assert find_latest_id([seen, hosts[1]], [own]) == later

@@ -70,15 +70,25 @@ def is_generated(authority: x509.Certificate) -> bool:
 
 
 def renewed(authority: Authority, now: dt.datetime) -> Authority:
-    """The same authority for another lifetime: all that it has signed stays valid.
+    """Return the same CA for another lifetime. All certificates that it has signed stay valid.
 
-    The path length stays, as clients may keep the former certificate. So does the serial number: certificates of some
-    tools name it, and OpenSSL compares it.
+    The path length, name constraints and extended key usage stay, because they limit what the CA can sign. The serial
+    number stays, because certificates of some tools name it and OpenSSL compares it.
     """
     former = authority.certificate
     own = _identity_of(former)
+    limits = [
+        item for item in former.extensions if isinstance(item.value, (x509.NameConstraints, x509.ExtendedKeyUsage))
+    ]
     certificate = _authority_certificate(
-        own, own, authority.key, now, AUTHORITY_LIFE, path_length=_path_length(former), serial=former.serial_number
+        own,
+        own,
+        authority.key,
+        now,
+        AUTHORITY_LIFE,
+        path_length=_path_length(former),
+        serial=former.serial_number,
+        limits=limits,
     )
     return dataclasses.replace(authority, certificate=certificate)
 
@@ -455,9 +465,10 @@ def _authority_certificate(
     *,
     path_length: int | None = None,
     serial: int = 0,
+    limits: t.Iterable[x509.Extension[t.Any]] = (),
 ) -> x509.Certificate:
     issuing_key = x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(issuer.key_identifier)
-    return (
+    builder = (
         x509.CertificateBuilder()
         .subject_name(subject.name)
         .issuer_name(issuer.name)
@@ -469,8 +480,10 @@ def _authority_certificate(
         .add_extension(_key_usage(key_cert_sign=True, crl_sign=True), critical=True)
         .add_extension(subject.key_identifier, critical=False)
         .add_extension(issuing_key, critical=False)
-        .sign(issuer_key, _digest_for(issuer_key))
     )
+    for limit in limits:
+        builder = builder.add_extension(limit.value, critical=limit.critical)
+    return builder.sign(issuer_key, _digest_for(issuer_key))
 
 
 def _digest_for(key: t.Any) -> hashes.SHA256 | None:

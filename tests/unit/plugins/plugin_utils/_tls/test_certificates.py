@@ -12,6 +12,8 @@ import typing as t
 from pathlib import Path
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import serialization
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
@@ -251,3 +253,13 @@ def test_clients_that_only_trust_the_root_accept_members(tmp_path: Path) -> None
         text = "".join(map(certificates.to_pem, (of_issuing, *others)))
         authority = certificates.read_authority(text, key, NOW, path="ca.crt")
         assert verify(tmp_path, certificates.sign(authority, public_key(), NAMES, NOW), root) == ""
+
+
+def test_a_renewed_ca_keeps_its_limits(tmp_path: Path) -> None:
+    limits = ("nameConstraints=critical,permitted;DNS:.example.com", "extendedKeyUsage=serverAuth,clientAuth")
+    text, key = authority_of_openssl(tmp_path, CA, IDENTIFIER, *limits)
+    (former,) = certificates.read_certificates(text)
+    authority = certificates.Authority(former, serialization.load_pem_private_key(key.encode(), None))
+    renewed = certificates.renewed(authority, NOW).certificate
+    for kind in (x509.NameConstraints, x509.ExtendedKeyUsage):
+        assert renewed.extensions.get_extension_for_class(kind) == former.extensions.get_extension_for_class(kind)

@@ -64,11 +64,13 @@ options:
   user:
     description: The etcd user, if authentication is enabled.
     type: str
+    aliases: [login_user]
     vars:
       - name: quorum_etcd_user
   password:
     description: The password of O(user).
     type: str
+    aliases: [login_password]
     vars:
       - name: quorum_etcd_password
   timeout:

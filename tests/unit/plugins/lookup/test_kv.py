@@ -64,3 +64,15 @@ def test_an_error_has_each_message_once(lookup: Lookup, monkeypatch: pytest.Monk
     assert caught.value.__cause__ is None
     assert str(caught.value).count("Connection refused") == 1
     assert "Start it." in str(caught.value)
+
+
+def test_the_login_has_the_option_names_of_the_modules(lookup: Lookup, monkeypatch: pytest.MonkeyPatch) -> None:
+    connect, logins = _keys.connect, []  # type: ignore[attr-defined]
+
+    def recording(url: str, connection: t.Any, **options: t.Any) -> t.Any:
+        logins.append((connection.user, connection.password))
+        return connect(url, connection, **options)
+
+    monkeypatch.setattr(_keys, "connect", recording)
+    assert lookup("/a/1", login_user="app", login_password="secret") == ["1"]
+    assert logins == [("app", "secret")]

@@ -17,7 +17,7 @@ from ansible.module_utils.common.validation import check_type_int
 from ansible.module_utils.common.yaml import yaml_load
 
 from ._action import Action, Result
-from ._compat import as_data, connection_variable_names, with_facts
+from ._compat import as_data, connection_variable_names, is_vaulted, with_facts
 from ._desired.parse import TYPES
 from ._desired.proxy import proxy_errors
 from ._desired.settings_table import NEWEST
@@ -31,6 +31,7 @@ _SHOWN = 60
 _RULES = {"proxy": proxy_errors}
 # Their values are not shown. With no_log, Ansible before 2.19 refuses dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities)\Z")
+_TRAILING_COMMENT = re.compile(r".*[ \t][#;].*")
 _FACT = re.compile(r"\bansible_(?:facts\W{1,3})?(\w*)")
 # Variables of the connection and the command line, which need not be defined.
 _NO_FACTS = connection_variable_names() | {"ansible_inventory_sources"}
@@ -69,13 +70,15 @@ class ValidatingAction(Action):
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
+        comments = comment_warnings(values, variables)
+        result.update({"warnings": comments} if comments else {})
         errors = problems(spec, values)
         check = _RULES.get(os.path.basename(variables["role_path"]))
         if check and not errors and not unclear:
             errors = check(values)
         if errors:
             # Without the facts, which would hide the message.
-            text = "\n".join(["Variables are not valid, and nothing was changed:", *errors])
+            text = "\n".join(["Variables are not valid, and nothing was changed:", *errors, *comments])
             return {"changed": False, "failed": True, "msg": text}, own
         if unclear:
             raise unclear[0]
@@ -101,6 +104,27 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
     return [
         *errors,
         *ArgumentSpecValidator(dict(spec)).validate(values, validate_role_argument_spec=True).error_messages,
+    ]
+
+
+def comment_warnings(values: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]) -> list[str]:
+    """Return a warning for each value that seems to end with a comment of an INI inventory.
+
+    This is no error, because a running cluster may already have such a name or password. Values are not shown, because
+    they may be secret.
+
+    :param values: the evaluated variables of the role.
+    :param variables: all variables of the host, as they were set.
+    """
+    inventory = str(variables.get("inventory_file") or "")
+    if not inventory or inventory.endswith((".yml", ".yaml", ".json")):
+        return []
+    return [
+        f"The value of {name} seems to end with a comment. In a [GROUP:vars] section of an INI inventory, Ansible "
+        "takes the rest of the line as the value. Move the comment to a line of its own, unless a running cluster "
+        "already uses the whole value."
+        for name, value in values.items()
+        if isinstance(value, str) and _TRAILING_COMMENT.fullmatch(value) and not is_vaulted(variables.get(name))
     ]
 
 

@@ -15,6 +15,9 @@ from ...module_utils._users.changes import ACCESS, ROOT, parse_permissions
 from .parse import TYPES, to_dict, to_list
 from .variables import MemberSpec
 
+MAX_COMMON_NAME_BYTES = 64
+"""The limit of X.509 for a common name, by which a client certificate names a user."""
+
 _HIDDEN = "***"
 _STATES = ("present", "absent")
 _KNOWN = ("password", "certificate", *ACCESS, "state")
@@ -72,6 +75,17 @@ def user_faults(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
             continue
         for problem, remedy in _faults(name, options):
             yield ValidationError(f"etcd_users: {name}", problem, remedy)
+
+
+def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Yield a warning for each user that is to log in by certificate, but whose name is too long for a certificate."""
+    for name, options in users.items():
+        is_wanted = isinstance(options, dict) and options.get("certificate") and options.get("state") != "absent"
+        if is_wanted and len(str(name).encode()) > MAX_COMMON_NAME_BYTES:
+            yield (
+                f"the user {name} in etcd_users cannot log in by certificate, since a common name has at most "
+                f"{MAX_COMMON_NAME_BYTES} bytes: choose a shorter name, or give the user a password"
+            )
 
 
 def _faults(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:

@@ -21,7 +21,7 @@ from .datacenters import check_datacenters
 from .errors import invalid
 from .parse import variables_of_fields
 from .unit import LISTENING, machine_needs
-from .users import user_faults
+from .users import user_faults, user_warnings
 from .validate_host import as_directory, check_host, data_dir_of, is_inside
 from .variables import (
     Connections,
@@ -114,6 +114,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     """Warnings about valid settings that may be mistakes. ``members`` is the number of hosts in the inventory."""
     if members % 2 == 0:
         yield f"{members} members tolerate no more failures than {members - 1}"
+    yield from user_warnings(specs[0].users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
     if plain and "https" in specs[0].connections.clients:
         yield (f"clients may also connect to {', '.join(plain)} without TLS; once all use TLS, set etcd_tls to true")

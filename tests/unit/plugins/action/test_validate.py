@@ -167,3 +167,21 @@ def test_tags_that_an_include_does_not_pass_on(inner: list[str], selected: list[
     block = types.SimpleNamespace(statically_loaded=True, tags=[], _parent=include)
     assert lost_tags(types.SimpleNamespace(tags=inner, _parent=block), set(selected)) == lost
     assert lost_tags(types.SimpleNamespace(tags=inner, _parent=None), set(selected)) == []
+
+
+@pytest.mark.parametrize("name", ["etcd_cluster_name", "etcd_data_dir", "etcd_auth_password"])
+def test_a_comment_in_an_ini_value_is_named_without_the_value(name: str) -> None:
+    given = {name: "/shop  # the test cluster"}
+    result, _module = validate(None, inventory_file="/srv/hosts", **given)
+    (warning,) = result["warnings"]
+    assert f"{name} seems to end with a comment" in warning
+    assert "shop" not in warning
+    assert not result.get("failed")
+    assert "warnings" not in validate(None, inventory_file="/srv/hosts.yml", **given)[0]
+    assert "warnings" not in validate(None, inventory_file="/srv/hosts", **{name: "/shop#1"})[0]
+
+
+def test_a_comment_is_named_as_the_cause_of_a_wrong_type() -> None:
+    result, _module = validate(inventory_file="/srv/hosts", etcd_allow_downtime="true ; for now")
+    assert result["failed"]
+    assert "etcd_allow_downtime seems to end with a comment" in result["msg"]

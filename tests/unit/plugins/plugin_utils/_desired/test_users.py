@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.users import list_users, without_secrets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check, warnings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -175,3 +175,18 @@ def test_remedies() -> None:
         lambda: check([spec(1), spec(2, **own), spec(3)]),
         lambda: check([spec(1, **own), spec(2, **own), spec(3, **own)]),
     )
+
+
+@pytest.mark.parametrize(
+    ("name", "options", "warned"),
+    [
+        ("u" * 65, {"certificate": True}, True),
+        ("ü" * 33, {"certificate": True}, True),
+        ("u" * 64, {"certificate": True}, False),
+        ("u" * 65, {"password": "***"}, False),
+        ("u" * 65, {"certificate": True, "state": "absent"}, False),
+    ],
+)
+def test_a_name_that_is_too_long_for_a_certificate(name: str, options: dict[str, t.Any], warned: bool) -> None:
+    notes = warnings([spec(users={name: options})], 1)
+    assert any("cannot log in by certificate" in note for note in notes) == warned

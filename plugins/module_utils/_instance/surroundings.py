@@ -52,6 +52,9 @@ _USUAL = re.compile(
 # Programs that run etcd, or prepare directories and containers for it, which the collection does in its own way.
 _RUNNING = re.compile(rf"(?:docker|etcd(?:\W?v?\d.*)?|podman)\Z|{STARTER.pattern}")
 _PREPARING = re.compile(r"(?:chmod|chown|docker|echo|etcd|install|kill|mkdir|podman|runc|sleep|test|true)\Z")
+_PATH_OR_NAME = re.compile(r"[\w/][\w/.-]*\Z")  # neither an option nor a variable, which may have a secret
+_SHELL = re.compile(r"(?:a|ba|da)?sh\Z")
+_SEPARATOR = re.compile(r"&&|\$\(|[;|`]")
 # What Go's runtime and libraries read.
 _VARIABLES = re.compile(r"GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT_(?:DIR|FILE)|TZ\Z")
 
@@ -79,15 +82,37 @@ def of_unit(unit: str) -> dict[str, list[str]]:
         if _OWN.match(name):
             continue
         if name.startswith("Exec"):
-            words = [value.lstrip("-+!@:").split()[0] for value in values if value.lstrip("-+!@:").split()]
-            usual = _RUNNING if name == "ExecStart" else _PREPARING
-            words = [word for word in words if not usual.match(posixpath.basename(word))]
+            commands = [value.lstrip("-+!@:") for value in values if value.lstrip("-+!@:").split()]
+            if name == "ExecStart":
+                programs = [command.split()[0] for command in commands]
+                words = [program for program in programs if not _RUNNING.match(posixpath.basename(program))]
+            else:
+                words = [program for command in commands for program in _program_to_keep(command)]
         else:
             words = [word for value in values for word in (value.split() if _LISTS.match(name) else [value])]
             words = [word for word in words if not _USUAL.match(word)]
         if words:
             found[name] = words
     return found
+
+
+def _program_to_keep(command: str) -> list[str]:
+    """Return the program of a hook, or nothing if the hook only prepares directories or containers for etcd.
+
+    The program behind ``env`` counts, and for ``sh -c`` all programs of the script.
+    """
+    words = _without_env(command.split())
+    programs = words[:1]
+    if _SHELL.match(posixpath.basename(words[0])) and words[1:2] == ["-c"]:
+        script = " ".join(words[2:]).strip("\"'")
+        programs = [_without_env(part.split())[0] for part in _SEPARATOR.split(script) if part.split()]
+    return [] if all(_PREPARING.match(posixpath.basename(program)) for program in programs) else words[:1]
+
+
+def _without_env(words: list[str]) -> list[str]:
+    """Return the words of a command without a leading ``env`` that only looks up the program."""
+    is_lookup = len(words) > 1 and posixpath.basename(words[0]) == "env" and _PATH_OR_NAME.match(words[1])
+    return words[1:] if is_lookup else words
 
 
 def of_container(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:

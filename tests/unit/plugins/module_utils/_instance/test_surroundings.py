@@ -120,3 +120,18 @@ def test_what_only_a_process_shows() -> None:
         "StandardError": ["append:/var/log/kv.log"],
     }
     assert of_process({"GOMAXPROCS": "2"}, ("socket:[1]", "pipe:[2]"), 4) == {"Environment": ["GOMAXPROCS=2"]}
+
+
+@pytest.mark.parametrize(
+    ("command", "kept"),
+    [
+        ("/usr/bin/env docker create --name=etcd image", []),
+        ("-/usr/bin/env sh -c '/usr/bin/env docker stop etcd 2>/dev/null || true'", []),
+        ("/bin/sh -c 'docker rm etcd; mkdir -p /srv/etcd'", []),
+        ("/usr/bin/env /usr/local/bin/notify --token=secret", ["/usr/local/bin/notify"]),
+        ("/usr/bin/env TOKEN=secret notify", ["/usr/bin/env"]),
+        ("/bin/sh -c 'docker rm etcd && notify'", ["/bin/sh"]),
+    ],
+)
+def test_hooks_that_only_handle_the_container_are_not_to_be_kept(command: str, kept: list[str]) -> None:
+    assert of_unit(f"[Service]\nExecStartPre={command}\n").get("ExecStartPre", []) == kept

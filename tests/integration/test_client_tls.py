@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime as dt
 import typing as t
 from pathlib import Path
@@ -15,7 +16,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, local_url
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     InvalidInput,
     Rejected,
@@ -23,9 +24,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     Unavailable,
     Unreachable,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
+from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 
 VERSIONS = ("3.5.35", "3.6.16", "3.7.3")
 
@@ -152,3 +156,22 @@ def test_a_server_certificate_that_is_for_servers_only(clusters: Clusters, versi
     observed = check_endpoint(client)
     assert (observed.healthy, observed.status) == (True, None)
     client.close()
+
+
+def test_a_certificate_without_the_local_address(
+    clusters: Clusters, version: str, authority: Authority, tmp_path: Path
+) -> None:
+    """The server listens at 127.0.0.1, too, but its certificate only has the advertised address."""
+    certificate, port = authority.issue("server", address="127.0.0.2"), free_port()
+    environment = {
+        "ETCD_LISTEN_CLIENT_URLS": f"https://127.0.0.1:{port},https://127.0.0.2:{port}",
+        "ETCD_ADVERTISE_CLIENT_URLS": f"https://127.0.0.2:{port}",
+        "ETCD_TRUSTED_CA_FILE": authority.path,
+    }
+    start(clusters, version, certificate, **environment)
+    instance = Instance("n1", "procfile", str(tmp_path / "n1"), "data", "releases", procfile_dir=str(tmp_path))
+    environment.update(ETCD_CERT_FILE=certificate[0], ETCD_KEY_FILE=certificate[1])
+    Files(instance.config_dir).write_environment(environment)
+    with contextlib.closing(connector(instance, Connection(), no_command)(local_url(environment))) as client:
+        assert client.endpoint == f"https://127.0.0.2:{port}"
+        eventually(lambda: check_endpoint(client).members)

@@ -23,6 +23,7 @@ from .files import ENVIRONMENT, RELEASE, Files
 from .foreign import embedding, foreign_keeper
 from .host_tool import HostTool
 from .keepers import AdoptableService, data_in_containers, keeper_of
+from .own_url import verifiable_url
 from .owner import Owner
 from .package_guard import PackageGuard
 from .service import Service
@@ -181,12 +182,16 @@ def connector(
     If ``connection`` has no authority or client certificate, it uses those of the server, which are usually valid for
     clients, too. They are read from ``etcd.env``, or for an unmanaged server from its process. If the server has none,
     or they are unusable, those of the ``desired`` server are used, as other members may already have theirs.
+
+    The instance's own server is reached at its advertised URL if its certificate is not valid for the local URL.
     """
 
     def connect(endpoint: str) -> Client:
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
         present, planned = _present(instance, run), [desired] if desired is not None else []
+        if present and connection.validate_certs:
+            endpoint = verifiable_url(endpoint, present[0].environment, paths_of(instance, present[0].unit))
         try:
             own = _with_credentials(connection, instance, [*present, *planned])
             return connect_to(endpoint, own, transport=transport)

@@ -13,11 +13,8 @@ import typing as t
 
 from .._errors import ClientError, InvalidInput, NotFound, Refused
 from .gateway import GatewayTransport
+from .gateway_failures import GATEWAY_ERRORS, GATEWAY_OFF, is_disconnected_read
 from .transport import Connection, LibraryMissing, Transport, common_name
-
-# Errors of a gateway that rejects client certificates with a common name, or cannot connect to its own server.
-_HELPLESS = ("CommonName of client sending a request against gateway", "error reading server preface")
-_OFF = "404 page not found"
 
 
 def grpc_transport(endpoint: str, connection: Connection) -> Transport:
@@ -44,7 +41,7 @@ class AutoTransport:
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except ClientError as error:
-            if self._settled or not gateway_cannot(error):
+            if self._settled or not (gateway_cannot(error) or is_disconnected_read(rpc, error.message)):
                 raise
             self._settled = True
             try:
@@ -67,8 +64,8 @@ def gateway_cannot(error: ClientError) -> bool:
     """Whether the gateway failed, not etcd itself."""
     reason = str(error.details.get("reason", ""))
     if isinstance(error, NotFound):
-        return reason == _OFF
-    return any(fragment in reason for fragment in _HELPLESS)
+        return reason == GATEWAY_OFF
+    return any(fragment in reason for fragment in GATEWAY_ERRORS)
 
 
 def check_certificate(endpoint: str, connection: Connection, *, transport: str) -> None:

@@ -330,6 +330,17 @@ etcd_tls_dir:
       Copy it from where the cluster was first set up. If it is lost, run once with -e etcd_tls_new_authority=true on a
       machine that keeps etcd_tls_dir. If there is a previous-ca.crt in it, move the directory aside first.
 
+etcd_connect:
+  relative:
+    problem: "{path!r} is not an absolute path."
+    remedy: Set it to the absolute path of a file on the host.
+  pair:
+    problem: is empty, but {other} is set.
+    remedy: Set both variables, or neither.
+  managed:
+    problem: is only for certificates of your own, and the members get certificates of the collection.
+    remedy: Delete it. To use certificates of your own, leave etcd_tls out and name them in etcd_settings.
+
 etcd_tls_names:
   problem: "{name!r} is neither a host name nor an IP address."
   remedy: Write it without scheme, port and path, and an international name as DNS has it (xn--…).

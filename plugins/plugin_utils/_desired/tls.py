@@ -16,7 +16,7 @@ from ...module_utils._address import certificate_name, ip_of, is_host, is_loopba
 from ...module_utils._instance import environment as _environment
 from ...module_utils._model import ObservedHost, ValidationError
 from .errors import invalid
-from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source
+from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
 
@@ -147,6 +147,16 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     own = [name for name in OWN_SETTINGS if spec.settings.get(name) is not None]
     if spec.tls in (TLS, OPTIONAL) and own:
         yield invalid("etcd_tls", settings=", ".join(own))
+    files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}
+    for variable, path in files.items():
+        if not path.startswith("/"):
+            yield invalid("etcd_connect/relative", variable, path=path)
+    if spec.connect_client_key and not spec.connect_client_cert:
+        yield invalid("etcd_connect/pair", "etcd_connect_client_cert", other="etcd_connect_client_key")
+    if spec.connect_client_cert and not spec.connect_client_key:
+        yield invalid("etcd_connect/pair", "etcd_connect_client_key", other="etcd_connect_client_cert")
+    if files and spec.connections.files:
+        yield invalid("etcd_connect/managed", ", ".join(files))
 
 
 def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:

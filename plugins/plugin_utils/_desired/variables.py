@@ -30,6 +30,9 @@ ANY_SOURCE = ("peer-skip-client-san-verification", "experimental-peer-skip-clien
 MOST_LEARNERS = 64
 """The limit of learners in clusters with data centers. Members with different limits would list different members."""
 
+CONNECT_OPTIONS = ("ca_path", "client_cert", "client_key")
+"""The options of modules that the variables ``etcd_connect_*`` set."""
+
 _LOOPBACK = {4: "127.0.0.1", 6: "::1"}
 
 # The members of a cluster as the variables describe them, and the hosts as observed, by name.
@@ -79,6 +82,9 @@ class MemberSpec:
     tls_dir: str = ""
     tls_names: tuple[str, ...] = ()
     tls_new_authority: bool = False
+    connect_ca_path: str = ""
+    connect_client_cert: str = ""
+    connect_client_key: str = ""
     service: str
     user: str = ""
     group: str = ""
@@ -203,6 +209,11 @@ class MemberSpec:
         """The discovery protocol: the configured one, or the version's default."""
         version = Version.parse_or_none(self.version)
         return self.discovery_protocol or ("v3" if version is None or version >= (3, 6, 0) else "v2")
+
+
+def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """Return the module options for the variables ``etcd_connect_*`` that are set, given the fields of a spec."""
+    return {option: fields[f"connect_{option}"] for option in CONNECT_OPTIONS if fields.get(f"connect_{option}")}
 
 
 def listen_address(spec: MemberSpec) -> str:

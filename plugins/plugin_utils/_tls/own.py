@@ -56,6 +56,10 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
                 continue
             names = [host_of(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
             connects = not environment.get(variable_of(name.replace("cert-file", "client-cert-file")))
+            if name == "cert-file":
+                # With these variables, trusted-ca-file is only for clients, and runs have a certificate of their own.
+                trusted = None if spec.connect_ca_path else trusted
+                connects = connects and not spec.connect_client_cert
             problem = _problem(certificate, trusted, names, now, connects=connects)
             leaves = certificates.readable_certificates(certificate.text)[:1]
             if problem and uses.get(variable) != certificate.path:

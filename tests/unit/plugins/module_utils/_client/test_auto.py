@@ -173,3 +173,15 @@ def test_a_certificate_that_would_be_locked_out(monkeypatch: pytest.MonkeyPatch,
         lambda: check("nameless"),
         installed,
     )
+
+
+@pytest.mark.parametrize("reason", ["connection closed", "write tcp 127.0.0.1:5->127.0.0.1:2379: write: broken pipe"])
+def test_only_reads_are_repeated_if_the_gateway_loses_its_server(reason: str) -> None:
+    """This is all that etcd 3.4 says if the server rejects the certificate of its gateway."""
+    endpoint, body = "https://etcd1:2379", f'{{"code":14,"message":"{reason}"}}'
+    transport = AutoTransport(endpoint, Connection())
+    failing["Gateway"] = error_of(endpoint, "Cluster/MemberAdd", 503, body)
+    with pytest.raises(Unavailable):
+        transport.call("Cluster/MemberAdd", {})
+    failing["Gateway"] = error_of(endpoint, "Maintenance/Status", 503, body)
+    assert transport.call("Maintenance/Status", {}) == {"by": "Grpc"}

@@ -727,6 +727,19 @@ CASES: dict[str, Case] = {
         {"years": 4, "missing": "ca.key"},
         {"Copy it": {"missing": ""}, "on a machine that keeps etcd_tls_dir": {"elsewhere": True}},
     ),
+    "etcd_connect/relative": Case(
+        host, {"connect_ca_path": "ca.crt"}, {"absolute path": {"connect_ca_path": "/pki/ca.crt"}}
+    ),
+    "etcd_connect/pair": Case(
+        host,
+        {"connect_client_cert": "/pki/run.crt"},
+        {"Set both": {"connect_client_key": "/pki/run.key"}, "or neither": {"connect_client_cert": UNSET}},
+    ),
+    "etcd_connect/managed": Case(
+        host,
+        {"connections": Connections(files=True), "connect_ca_path": "/pki/ca.crt"},
+        {"Delete it": {"connect_ca_path": UNSET}, "leave etcd_tls out": {"connections": UNSET}},
+    ),
     "etcd_tls_names": Case(
         host,
         {"connections": Connections(files=True), "tls_names": ("https://größe.example.com:2379/",)},

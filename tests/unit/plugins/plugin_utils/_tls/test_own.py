@@ -192,3 +192,10 @@ def test_files_to_replace() -> None:
         "plugin_utils/_tls/own.py", "Replace it.", lambda: errors(leaf="does not fit its key /pki/server.key"), errors
     )
     tried("plugin_utils/_tls/own.py", "Replace it.", lambda: errors(authority="is not in PEM format"), errors)
+
+
+def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:
+    host = {"etcd1": observed(signed(authority=OTHER))}
+    (error,), _notes = check_own([SPEC], host, NOW)
+    assert "was not issued by an authority in /pki/ca.crt" in error.problem
+    assert check_own([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == ([], [])

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognise errors of etcd's HTTP gateway that gRPC does not have. Pure."""
+
+from __future__ import annotations
+
+import re
+
+GATEWAY_OFF = "404 page not found"
+# Errors of a gateway that rejects client certificates with a common name, or cannot connect to its own server.
+GATEWAY_ERRORS = ("CommonName of client sending a request against gateway", "error reading server preface")
+
+# In etcd 3.4, a gateway whose own server rejects its certificate only reports the end of that connection. A server that
+# shuts down causes the same errors, possibly after it has applied the request. So only reads count.
+_READS = ("Cluster/MemberList", "KV/Range", "Maintenance/Status")
+_DISCONNECTED = re.compile(
+    r"https://\S+ is not available \(\w+/\w+\): "
+    r".*(?:bad certificate|broken pipe|closed network connection|connection closed|connection reset by peer)"
+)
+
+
+def is_disconnected_read(rpc: str, message: str) -> bool:
+    """Return whether a call that is safe to repeat failed because the gateway lost its own server."""
+    return rpc in _READS and _DISCONNECTED.search(message) is not None
+
+
+def needs_grpc(problem: str) -> bool:
+    """Return whether the message of an error says that only gRPC can serve this client."""
+    return any(text in problem for text in (*GATEWAY_ERRORS, GATEWAY_OFF)) or _DISCONNECTED.search(problem) is not None

@@ -75,6 +75,12 @@ def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[C
 # --- What keeps a member that another tool has set up from being adopted ---
 
 
+SHARED_NAME_REMEDY = (
+    "Give each member a name of its own (--name or ETCD_NAME) in its present configuration, and restart them one at a "
+    "time. A restart renames a member, and keeps its data and ID."
+)
+
+
 def has_to_move(directory: str) -> bool:
     """Whether a unit cannot have its data there, or a container engine deletes it once the container is gone. Then the
     adoption moves the data.
@@ -112,9 +118,12 @@ def differences(
             f"etcd_deployment is {desired.deployment}, and only systemd units can be adopted",
             "Set etcd_deployment to systemd.",
         )
-    if member.is_learner:
+    if member.is_learner and not desired.stands_by:
         yield "it is a learner", f"Promote it first: etcdctl member promote {member.id}."
-    if member.name != desired.name:
+    listed = (observed.local.members if observed.local is not None else None) or ()
+    if member.name != desired.name and sum(other.name == member.name for other in listed) > 1:
+        yield f"it is listed as {member.name}, as other members are, not as {desired.name}", SHARED_NAME_REMEDY
+    elif member.name != desired.name:
         yield f"it is listed as {member.name}, not as {desired.name}", f"Set etcd_name to {member.name}."
     yield from _other_urls(desired, member, observed)
     owner = next(
@@ -140,6 +149,9 @@ def _other_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.I
             remedy = f"Leave it one: etcdctl member update {member.id} --peer-urls={','.join(expected)}."
         elif set(map(_without_scheme, listed)) <= set(map(_without_scheme, expected)):
             remedy = _tls_remedy(observed)
+        elif word == "client" and {*map(host_of, listed)} != {*map(host_of, member.peer_urls)}:
+            # etcd_address would change the peer URL, too.
+            remedy = f"Set advertise-client-urls in its etcd_settings to {','.join(listed)}."
         yield f"its {word} URLs are {','.join(listed)}, not {','.join(expected)}", remedy
 
 

@@ -36,6 +36,7 @@ from .plan import (
 )
 from .policy import refuse_by_policy
 from .refusals import Refusal, Refusals
+from .split import group_by_cluster
 from .versions import FORGETS_V2_KEYS, PROMOTES, UNDECIDED, AgreedVersions, VersionPath, version_path
 
 _UNUSED = "the package's unused etcd is stopped and disabled, and its data moved aside"
@@ -47,7 +48,8 @@ class PlannerBase:
 
     ``names`` are the present names, by host, of members that are not renamed in this run, and ``new_names`` those that
     they get in a later one. ``desired`` has the present ones. ``lost`` are the hosts whose members are replaced with
-    etcd_replace_lost, unless there are reasons against it, which it has for each.
+    etcd_replace_lost, unless there are reasons against it, which it has for each. ``split_off`` are the hosts that
+    leave another cluster with the same ID as this cluster.
     """
 
     def __init__(
@@ -71,6 +73,7 @@ class PlannerBase:
         self.names: dict[str, str] = {}
         self.new_names: dict[str, str] = {}
         self.lost: dict[str, tuple[str, ...]] = {}
+        self.split_off: tuple[str, ...] = ()
 
     def _assign(self, members: t.Sequence[Member]) -> dict[str, Member]:
         """Match hosts to members: by the member ID in the data, then by peer URLs, then by name.
@@ -152,15 +155,20 @@ class PlannerBase:
         }
 
     def _option_to_replace(self, desired: Desired) -> str:
-        """What to type to replace this host's member, even if another one has its future name."""
+        """Return the option that replaces this host's member, even if another member has its future name.
+
+        The option keeps the names that are given already. Otherwise two refusals would lead to each other.
+        """
         listed = listed_members(self.observed.values())
         present = self._present_names(listed)
         others = [name for host, name in present.items() if host != desired.host]
         is_taken = desired.name in [*(member.name for member in listed), *others]
-        return variable_option("etcd_replace_members", [present[desired.host] if is_taken else desired.name])
+        names = dict.fromkeys([*self.options.replace, present[desired.host] if is_taken else desired.name])
+        return variable_option("etcd_replace_members", list(names))
 
     def _members(self) -> tuple[Member, ...] | None:
         """The member list with quorum (linearizable), or ``None``."""
+        self._refuse_split()
         lists: dict[str, tuple[Member, ...]] = {}
         for desired in self.desired:
             local = self.observed[desired.host].local
@@ -168,6 +176,50 @@ class PlannerBase:
                 lists.setdefault(self._cluster_of(desired), local.members)
         self._leave_other_clusters([desired for desired in self.desired if self._cluster_of(desired) in lists])
         return lists.get(self.cluster_id)
+
+    def _split_clusters(self) -> list[list[Desired]]:
+        """Return the hosts of each cluster that serves if some of these clusters have the same ID, or else nothing."""
+        hosts = {desired.host: desired for desired in self.desired if not self.observed[desired.host].unused}
+        observed = {host: self.observed[host] for host in hosts}
+        groups = group_by_cluster(observed, [desired.peer_urls for desired in self.desired])
+        clusters = [[hosts[host] for host in group] for group in groups]
+        return clusters if len({self._cluster_of(cluster[0]) for cluster in clusters}) < len(clusters) else []
+
+    def _leave_split_clusters(self) -> None:
+        """Ignore the answers of clusters with the same ID if etcd_replace_members names all but one of them.
+
+        This comes before anything reads a member list, because the lists of these clusters have the same member IDs.
+        """
+        clusters = self._split_clusters()
+        kept = [cluster for cluster in clusters if any(one.name not in self.options.replace for one in cluster)]
+        if len(kept) != 1:
+            return
+        self.split_off = tuple(desired.host for cluster in clusters if cluster != kept[0] for desired in cluster)
+        self.warnings.append(f"{', '.join(self.split_off)}: what was only written there is moved aside with the data")
+        self.observed = {
+            host: dataclasses.replace(observed, local=None) if host in self.split_off else observed
+            for host, observed in self.observed.items()
+        }
+
+    def _refuse_split(self) -> None:
+        """Refuse hosts that serve as separate clusters with the same ID. The remedy keeps the highest revision."""
+        clusters = self._split_clusters()
+        if not clusters:
+            return
+        answers = [self.observed[cluster[0].host].local for cluster in clusters]
+        revisions = [local.status.revision if local is not None and local.status else 0 for local in answers]
+        kept = clusters[revisions.index(max(revisions))]
+        others = [desired.name for cluster in clusters if cluster != kept for desired in cluster]
+        self.refusals.refuse(
+            "clusters-mixed/same-id",
+            self.options.cluster,
+            details="; ".join(
+                f"{', '.join(desired.host for desired in cluster)} at revision {revision}"
+                for cluster, revision in zip(clusters, revisions)
+            ),
+            kept=", ".join(desired.host for desired in kept),
+            option=variable_option("etcd_replace_members", others),
+        )
 
     def _cluster_of(self, desired: Desired) -> str:
         observed = self.observed[desired.host]

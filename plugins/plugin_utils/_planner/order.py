@@ -159,7 +159,8 @@ class OrderingPlanner(PlannerBase):
     ) -> tuple[list[Turn], MembershipForecast]:
         down = [member.id for host, member in listed.items() if not self._healthy(host)]
         forecast = MembershipForecast(members, [*down, *(member.id for member in members if not member.started)])
-        turns = [Turn(tuple(work.first), "no healthy server is stopped")] if work.first else []
+        turns, work = self._split_off_turns(work)
+        turns += [Turn(tuple(work.first), "no healthy server is stopped")] if work.first else []
         desired_hosts = {desired.host: desired for desired in self.desired}
         for step in work.first:
             if step.move:
@@ -177,17 +178,28 @@ class OrderingPlanner(PlannerBase):
             forecast.leave(step.remove)
         early = [pair for pair in work.restarts if work.joins and self._restarts_before_joins(*pair, work)]
         turns += self._restart_turns(early, work, forecast)
+        # New members could not connect to a member that is listed with a loopback address.
+        urgent = [step for step in work.updates if work.joins and _is_unreachable(listed[step.host])]
+        turns += _update_turns(urgent, desired_hosts, forecast)
         turns += self._join_turns(work, desired_hosts, forecast)
-        updates = {step.member_id: step for step in work.updates}
-        places = {step.member_id: desired_hosts[step.host].peer_urls for step in work.updates}
-        for identifier in order_moves(places, forecast):
-            turns.append(Turn((updates[identifier],), "one member at a time"))
-            forecast.move(identifier, places[identifier])
+        turns += _update_turns([step for step in work.updates if step not in urgent], desired_hosts, forecast)
         turns += self._restart_turns([pair for pair in work.restarts if pair not in early], work, forecast)
         for step in [*(work.without_host if late else []), *work.leaving]:
             turns.append(Turn((step,), "a member is removed"))
             forecast.leave(step.remove)
         return turns, forecast
+
+    def _split_off_turns(self, work: PendingChanges) -> tuple[list[Turn], PendingChanges]:
+        """Return the turn that ends the other clusters with this cluster's ID, and the work that is left.
+
+        The turn comes first: a change of the membership only verifies the cluster ID, and could reach their servers.
+        """
+        joins = [step for step in work.joins if step.host in self.split_off]
+        reason = "leaves the other cluster"
+        steps = tuple(Step(step.host, "remove", reason, decommission=True) for step in joins)
+        rest = [dataclasses.replace(step, decommission=False) if step in joins else step for step in work.joins]
+        turns = [Turn(steps, "only one cluster serves from then on")] if steps else []
+        return turns, dataclasses.replace(work, joins=rest)
 
     def _join_turns(
         self, work: PendingChanges, desired_hosts: t.Mapping[str, Desired], forecast: MembershipForecast
@@ -218,7 +230,7 @@ class OrderingPlanner(PlannerBase):
         stay = any(step.add == "learner" and not step.promote for step in work.joins)
         is_limited = process is not None and max_learners(process.environment) < max_learners(desired.environment)
         moves = set(desired.peer_urls) != set(member.peer_urls)
-        return (moves and all(unreachable(host_of(url)) for url in member.peer_urls)) or (stay and is_limited)
+        return (moves and _is_unreachable(member)) or (stay and is_limited)
 
     def _restart_turns(
         self, restarts: t.Sequence[tuple[Desired, Member]], work: PendingChanges, forecast: MembershipForecast
@@ -363,6 +375,22 @@ class OrderingPlanner(PlannerBase):
         step = self._step(desired, "sync_files", "cancels the downgrade", member_id=listed[desired.host].id)
         turn = Turn((dataclasses.replace(step, downgrade=CANCEL),), "no healthy server is stopped")
         return [*turns, turn]
+
+
+def _is_unreachable(member: Member) -> bool:
+    """Return whether other machines can use none of a member's peer URLs."""
+    return all(unreachable(host_of(url)) for url in member.peer_urls)
+
+
+def _update_turns(
+    steps: t.Sequence[Step], desired_hosts: t.Mapping[str, Desired], forecast: MembershipForecast
+) -> t.Iterator[Turn]:
+    """Yield a turn for each step that only changes the peer URLs of a member."""
+    updates = {step.member_id: step for step in steps}
+    places = {step.member_id: desired_hosts[step.host].peer_urls for step in steps}
+    for identifier in order_moves(places, forecast):
+        yield Turn((updates[identifier],), "one member at a time")
+        forecast.move(identifier, places[identifier])
 
 
 def _amend(turns: t.Sequence[Turn], step: Step, **changes: t.Any) -> list[Turn]:

@@ -60,6 +60,8 @@ def plan(
 
 class _Planner(QuorumPlanner, SidesPlanner):
     def plan(self, rename: t.Callable[[Desired, str], Desired]) -> Plan:
+        if self.options.operation == CONVERGE:
+            self._leave_split_clusters()
         if self.options.operation in (CONVERGE, RESTORE):
             self._keep_names(rename)
         self._check_named_members()
@@ -135,7 +137,7 @@ class _Planner(QuorumPlanner, SidesPlanner):
 
     def _keep_names(self, rename: t.Callable[[Desired, str], Desired]) -> None:
         """Put off renaming members while names in this run could mean two of them."""
-        if not (self.options.remove or self.options.replace):
+        if not (self.options.remove or self.options.replace) or self._split_clusters():
             return
         listed = listed_members(self.observed.values())
         names = kept_names(self.desired, self._present_names(listed), [member.name for member in listed], self.options)
@@ -263,6 +265,10 @@ class _Planner(QuorumPlanner, SidesPlanner):
     def _refuse_unmanaged(self, desired: Desired) -> None:
         """An unmanaged member is only adopted while it serves: its data does not tell how it was run."""
         observed = self.observed[desired.host]
+        if observed.local is not None and observed.local.may_be_healthy:
+            problem = observed.local.problem.rstrip(".")
+            self.refusals.add("members-not-observable/certificates", desired.host, problem=problem)
+            return
         state = "is unhealthy" if observed.process is not None else f"is not running as service {desired.service}"
         if observed.data.held:
             state = f"is run by something other than the service {desired.service}"

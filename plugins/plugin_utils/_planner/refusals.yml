@@ -261,16 +261,29 @@ Hosts:
       Servers run, but reject requests, for example because a certificate has expired. The cluster may be healthy, so
       nothing is changed. Install valid certificates, and set `etcd_auth_user` if [authentication](authentication.md)
       is enabled. If the cluster is down, run `quorum.etcd.stop` first.
+
+      If the server certificate has another CA than `trusted-ca-file`, or is no client certificate, name
+      [the files with which runs connect](certificates.md#separate-cas-for-servers-and-clients).
+    certificates:
+      reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
+      remedy: >-
+        Set etcd_connect_ca_path to a file on the hosts with the CA of the server certificate. If the server requires a
+        client certificate, set etcd_connect_client_cert and etcd_connect_client_key, too. A server certificate that has
+        expired, or lacks the host of advertise-client-urls, must be replaced.
     query:
       reason: "{subject} is running, but its health cannot be queried: {problem}"
       remedy: >-
-        Install certificates with which it can be queried. If the cluster is down anyway, stop the servers
+        Install certificates with which it can be queried, or name them in etcd_connect_ca_path,
+        etcd_connect_client_cert and etcd_connect_client_key. If the cluster is down anyway, stop the servers
         (quorum.etcd.stop) and run again.
     common-name:
       reason: "{subject} is healthy, but does not list the members{problem}"
       remedy: >-
         With authentication on, etcd's HTTP gateway refuses client certificates with a common name. Use certificates
         without one, or set etcd_python_client, which installs what gRPC needs.
+    gateway:
+      reason: "{subject} is healthy, but its HTTP gateway is off or unusable{problem}"
+      remedy: Set etcd_python_client, which installs what gRPC needs.
     denied:
       reason: "{subject} is healthy, but does not list the members{problem}"
       remedy: Set etcd_auth_user and etcd_auth_password to a user with the role root.
@@ -284,6 +297,15 @@ Hosts:
       for each. If not, as after a [restore](disaster.md) while other members were cut off, choose the cluster that you
       keep, and let the members of the others join it: `-e etcd_replace_members=NAME,…`. Their servers are stopped, and
       their data is moved aside.
+
+      Separate clusters can have the same ID, for example after `etcdutl snapshot restore` without options on each host.
+      The message then shows the revision of each cluster. A higher revision means more writes, not the right writes.
+    same-id:
+      reason: "the hosts serve as separate clusters with the same ID, and each accepts writes: {details}"
+      remedy: >-
+        To keep the data of {kept}, run quorum.etcd.site with {option}: the data of these members is moved aside. To
+        keep another cluster, name all members except its own. To replace all data by a snapshot, run
+        quorum.etcd.restore with -e etcd_restore=FILE -e etcd_allow_data_loss=true.
     members:
       reason: "the hosts are in different clusters: {details}"
       remedy: >-
@@ -521,22 +543,39 @@ Adopting a cluster:
   member-without-host:
     page: |
       The cluster has a member that runs on none of the given hosts. Add its host. If the member is gone for good,
-      remove it with `etcdctl member remove`.
-    reason: member {subject} ({peer_urls}) runs on none of the hosts{absent}
-    remedy: >-
-      Add its host to those that you give with -i. If it is gone for good, remove the member (etcdctl member remove).
+      remove it with `etcdctl member remove`. For a cluster in two data centers, give the hosts of both.
+    member:
+      reason: member {subject} ({peer_urls}) runs on none of the hosts{absent}
+      remedy: >-
+        Add its host to those that you give with -i. If it is gone for good, remove the member (etcdctl member remove).
+    voters:
+      reason: "{subject} is a standby member in {datacenter}, and none of the hosts runs a voter that lists it"
+      remedy: >-
+        Add the hosts of the data center that serves to those that you give with -i. If that data center is lost, write
+        the inventory yourself, with etcd_datacenter for all hosts, and run quorum.etcd.failover. If the member was
+        removed, leave its host out.
 
   member-is-learner:
     page: |
-      A member without a vote is not adopted. Promote it with `etcdctl member promote`, or remove it.
-    reason: member {subject} ({member_id}) is a learner, without a vote
-    remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
+      A learner is only adopted if it is a [standby member](datacenters.md) of this collection. Promote any other
+      learner with `etcdctl member promote`, or remove it. Never promote a learner in a standby data center: with voters
+      on both sides, the loss of either side can stop all writes.
+    single:
+      reason: member {subject} ({member_id}) is a learner, without a vote
+      remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
+    datacenters:
+      reason: >-
+        member {subject} ({member_id}) is a learner but no standby member, in a cluster that is set up for two data
+        centers. A join or a switchover was interrupted
+      remedy: >-
+        Remove it (etcdctl member remove {member_id}), and leave its host out. Add the host to the new inventory
+        afterwards, with its etcd_datacenter.
 
   version-unsupported:
     page: |
-      The collection runs etcd 3.4 to 3.7. Upgrade the cluster first.
+      The collection runs etcd 3.4 to 3.7. Upgrade an older cluster first. A newer cluster needs a newer collection.
     reason: "{subject} runs etcd {version}"
-    remedy: Supported are releases of {lines}. Upgrade it first.
+    remedy: Supported are releases of {lines}. Upgrade an older etcd first. For a newer etcd, upgrade the collection.
 
   inventory-differs:
     page: |

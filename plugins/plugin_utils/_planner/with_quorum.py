@@ -314,7 +314,7 @@ class QuorumPlanner(LostDataPlanner):
     def _replaceable(self, desired: Desired, member: Member) -> bool:
         """Whether a member in etcd_replace_members still has to be replaced: a previous run may have done so."""
         observed = self.observed[desired.host]
-        if member.is_learner and self._promotion_forgotten():
+        if desired.host in self.split_off or (member.is_learner and self._promotion_forgotten()):
             return True
         unusable = observed.data.problem or observed.data.damage
         if observed.data.initialised and observed.data.member_id == member.id and not unusable:

@@ -11,6 +11,7 @@ import hashlib
 import re
 import typing as t
 
+from ...module_utils._client.gateway_failures import needs_grpc
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
 from ...module_utils._model import Desired, Member, ObservedData, ObservedHost
 from .base import PlannerBase
@@ -88,6 +89,8 @@ class NoQuorumPlanner(PlannerBase):
                 code = "members-not-observable/denied" if local.denied else "members-not-observable/no-list"
                 if local.denied and "CommonName" in local.problem:
                     code = "members-not-observable/common-name"
+                elif needs_grpc(local.problem):
+                    code = "members-not-observable/gateway"
                 problem = f": {local.problem.rstrip('.')}" if local.problem else ""
                 self.refusals.add(code, desired.host, problem=problem, endpoint=local.endpoint)
         self.refusals.raise_if_any()

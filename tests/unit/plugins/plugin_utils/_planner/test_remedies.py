@@ -68,6 +68,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.te
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_fencing import after_failover
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_other_clusters import parted, taken
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_space import GIB, QUOTA, grown
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_split import restored_on_each
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
 
 Options = t.Dict[str, t.Any]
@@ -594,6 +595,23 @@ CASES: dict[str, Case] = {
         lambda: unlisting("user name is empty", denied=True), {"Set etcd_auth_user and etcd_auth_password": reset}
     ),
     "members-not-observable/no-list": Case(unlisting, {"Run again": reset}),
+    "members-not-observable/certificates": Case(
+        lambda: denying(unmanaged(Scene())),
+        {"Set etcd_connect_ca_path to a file on the hosts": lambda scene: unmanaged(scene.observe())},
+    ),
+    "members-not-observable/gateway": Case(
+        lambda: unlisting("error reading server preface"), {"Set etcd_python_client": reset}
+    ),
+    "clusters-mixed/same-id": Case(
+        restored_on_each,
+        {
+            "run quorum.etcd.site with -e etcd_replace_members=etcd2,etcd3": again,
+            "name all members except its own": lambda _scene: {"replace": ("etcd1", "etcd2")},
+            "quorum.etcd.restore with -e etcd_restore=FILE -e etcd_allow_data_loss=true": (
+                lambda _scene: {"source": SNAPSHOT}
+            ),
+        },
+    ),
     "clusters-mixed/same-names": Case(
         lambda: parted(restored=False).set_desired(1, name="etcd2"),
         {
@@ -1013,6 +1031,18 @@ DIFFERENCES: dict[str, Case] = {
         lambda: unmanaged(Scene()).set_desired(2, client_urls=("http://10.9.9.9:2379",)),
         {"Set etcd_address and etcd_client_port to match the member list.": desired(2)},
     ),
+    "a client URL with another host than the peer URL": Case(
+        lambda: unmanaged(Scene()).relist(2, client_urls=("http://kv.example.com:2379",)),
+        {
+            "Set advertise-client-urls in its etcd_settings to http://kv.example.com:2379.": (
+                desired(2, client_urls=("http://kv.example.com:2379",))
+            )
+        },
+    ),
+    "members with one name": Case(
+        lambda: unmanaged(Scene()).relist(1, name="etcd").relist(2, name="etcd"),
+        {"Give each member a name of its own": lambda scene: scene.relist(1, name="etcd1").relist(2, name="etcd2")},
+    ),
     "a second peer URL": Case(
         lambda: relisted(unmanaged(Scene()), 2, "abc").relist(2, peer_urls=(peer_url(2), ELSEWHERE)),
         {
@@ -1131,6 +1161,22 @@ def test_a_remedy_leads_to_a_plan(name: str, words: str) -> None:
     options = {**case.options, **typed(words)}
     done = case.ways[words](scene)
     scene.plan(**{**options, **(done if isinstance(done, dict) else {})})
+
+
+def test_the_option_to_replace_a_member_keeps_those_that_are_named() -> None:
+    """Otherwise each of two members without data is refused in turn, with the option for that member alone."""
+    scene = Scene(5).down(4, 5).wipe(4, 5)
+    options = typed(scene.refused().refusals[0].remedy)
+    options = typed(scene.refused(**options).remedy)
+    assert options["replace"] == ("etcd4", "etcd5")
+    assert scene.plan(**options).turns
+
+
+def test_a_standby_without_its_configuration_is_not_to_be_promoted() -> None:
+    scene = bare(Scene().down(3), 3).relist(3, is_learner=True)
+    scene.desired[2] = dataclasses.replace(scene.desired[2], stands_by=True)
+    steps = [step for turn in scene.plan().turns for step in turn.steps]
+    assert [(step.host, step.promote) for step in steps] == [("etcd3", False)]
 
 
 @pytest.mark.parametrize("name", DIFFERENCES)

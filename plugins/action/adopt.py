@@ -32,6 +32,8 @@ from ..plugin_utils._adoption.inventory import (
     named_after_members,
 )
 from ..plugin_utils._compat import ansible_setting, command_line_option, inventory_variables, is_vaulted, raw_variables
+from ..plugin_utils._desired.parse import to_text
+from ..plugin_utils._desired.variables import CONNECT_OPTIONS
 from ..plugin_utils._hosts import OBSERVED
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.refusals import Refusals
@@ -84,7 +86,10 @@ class ActionModule(Action):
                 observed = decode(ObservedHost, result["server"])
                 connection, secrets = _connection(variables["hostvars"], host)
                 services = tuple(result["services"])
-                servers.append(ObservedServer(host, observed, services, connection, secrets, overridden))
+                credentials = _credentials(variables["hostvars"], host)
+                servers.append(
+                    ObservedServer(host, observed, services, connection, secrets, overridden, credentials=credentials)
+                )
             else:
                 absent[host] = "is unreachable" if result.get("unreachable") else "could not be observed"
         return servers, absent
@@ -145,6 +150,12 @@ def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[st
     values = {name: hostvars[host][name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # without the tags of ansible-core
     return connection, tuple(secrets)
+
+
+def _credentials(hostvars: t.Any, host: str) -> dict[str, str]:
+    """Return the variables ``etcd_connect_*`` that are set for a host, which later runs need, too."""
+    names = [f"etcd_connect_{option}" for option in CONNECT_OPTIONS if f"etcd_connect_{option}" in hostvars[host]]
+    return {name: path for name in names for path in [to_text(hostvars[host][name])] if path}
 
 
 def _others(clusters: t.Iterable[t.Iterable[ObservedServer]]) -> list[str]:

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.system.harness import (
@@ -348,3 +349,45 @@ def test_a_member_of_debians_package(hosts: Cluster, tmp_path: Path) -> None:
     hosts.site()
     assert not hosts.site().changes
     assert host.run(read) == "adoption\n"
+
+
+def test_separate_cas_for_servers_and_clients(hosts: Cluster, tmp_path: Path) -> None:
+    """The server certificates lack 127.0.0.1, and are no client certificates. Each remedy is followed."""
+    clear(hosts)
+    server_ca, client_ca = Authority(tmp_path, "server-ca"), Authority(tmp_path, "client-ca")
+    client = client_ca.issue("client", "client")
+    peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in former_members(hosts))
+    for host in former_members(hosts):
+        server = server_ca.issue(host.name, host.name, address=host.address, usages=[ExtendedKeyUsageOID.SERVER_AUTH])
+        names = ("server-ca.crt", "client-ca.crt", "client.crt", "client.key", "server.crt", "server.key")
+        for name, source in zip(names, (server_ca.path, client_ca.path, *client, *server)):
+            host.write(f"/srv/tls/{name}", Path(source).read_text())
+        settings = {
+            "name": host.name,
+            "data-dir": "/var/lib/etcd",
+            "listen-client-urls": "https://0.0.0.0:2379",
+            "advertise-client-urls": f"https://{host.address}:2379",
+            "listen-peer-urls": f"http://{host.address}:2380",
+            "initial-advertise-peer-urls": f"http://{host.address}:2380",
+            "initial-cluster": peers,
+            "cert-file": "/srv/tls/server.crt",
+            "key-file": "/srv/tls/server.key",
+            "trusted-ca-file": "/srv/tls/client-ca.crt",
+        }
+        kubespray(host, settings)
+    starts = [host.start("systemctl enable --now etcd") for host in former_members(hosts)]
+    assert [start.wait() for start in starts] == [0, 0, 0]
+    adopt = ["-i", "".join(f"{host.address}," for host in former_members(hosts)), "quorum.etcd.adopt"]
+    assert "Set etcd_connect_ca_path" in play(hosts, tmp_path / "user", *adopt).messages
+    files = {"ca_path": "server-ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
+    adopt += [f"--extra-vars=etcd_connect_{option}=/srv/tls/{name}" for option, name in files.items()]
+    assert "python3-etcd3" in play(hosts, tmp_path / "user", *adopt).messages
+    for host in former_members(hosts):
+        host.run(f"{APT} python3-etcd3")
+    assert play(hosts, tmp_path / "user", *adopt).code == 0
+    sources = hosts.variables["etcd_release_sources"]
+    hosts.inventory = yaml.safe_load((tmp_path / "user" / "inventory.yml").read_text())
+    hosts.variables["etcd_release_sources"] = sources
+    hosts.site()
+    assert not hosts.site().changes
+    assert "the same content as the members" in hosts.play("quorum.etcd.backup").output

@@ -6,17 +6,22 @@
 
 from __future__ import annotations
 
+import collections
+import dataclasses
 import re
 import typing as t
 
 from ...module_utils._address import host_of
+from ...module_utils._client.gateway_failures import needs_grpc
 from ...module_utils._instance.environment import is_proxy
 from ...module_utils._instance.unit import conflicting_drop_ins
-from ...module_utils._model import ObservedHost
+from ...module_utils._model import ObservedEndpoint, ObservedHost
 from .._desired.settings_table import LINES
-from .._planner.adoption import start_hint
+from .._planner.adoption import SHARED_NAME_REMEDY, start_hint
 from .._planner.refusals import Refusals
+from .._planner.split import group_by_cluster
 from .inventory import ObservedServer
+from .standby import allows_standby_members, standby_datacenter
 from .variables import own_member
 
 _UNMANAGED = "is not managed by this collection"
@@ -25,25 +30,55 @@ _UNMANAGED = "is not managed by this collection"
 def find_clusters(
     servers: t.Sequence[ObservedServer], absent: t.Mapping[str, str], refusals: Refusals
 ) -> t.Sequence[t.Sequence[ObservedServer]]:
-    """The clusters with their hosts, in order. Hosts without etcd are in none.
+    """Return the clusters with their hosts, in order, and standby members last. Hosts without etcd are left out.
 
     :param absent: why there is no observation of a host, after its name.
-    :raises PlanRefused: a member is down, is a learner, cannot be read, or has no host here.
+    :raises PlanRefused: a member is down, is a learner but no standby, cannot be read, or has no host here.
     """
-    clusters: dict[str, list[ObservedServer]] = {}
     left_out = {server.host: why_left_out(server) for server in servers}
     servers = [server for server in servers if not left_out[server.host]]
     for server in servers:
         _refuse_unfit(server, refusals)
-        local = server.observed.local
-        if own_member(server.observed) is not None and local is not None and local.status is not None:
-            clusters.setdefault(local.status.cluster_id, []).append(server)
-    for hosts in clusters.values():
+    voters = {server.host: server for server in servers if own_member(server.observed) is not None}
+    groups = group_by_cluster({host: server.observed for host, server in voters.items()})
+    clusters = [_with_standby_members([voters[host] for host in group], servers) for group in groups]
+    for hosts in clusters:
         _refuse_incomplete(hosts, servers, absent, refusals)
+        _refuse_shared_names(hosts, refusals)
+    _refuse_standby_without_voters(servers, {server.host for hosts in clusters for server in hosts}, refusals)
     refusals.raise_if_any()
     if not clusters:
         refusals.refuse("no-server", ", ".join(" ".join(pair).strip() for pair in {**left_out, **absent}.items()))
-    return list(clusters.values())
+    return clusters
+
+
+def _with_standby_members(
+    voters: t.Sequence[ObservedServer], servers: t.Sequence[ObservedServer]
+) -> list[ObservedServer]:
+    """Add the standby members that the voters list. Their data identifies them, as learners accept no login."""
+    local = voters[0].observed.local
+    if local is None or local.status is None:
+        return list(voters)
+    listed = {(local.status.cluster_id, member.id): member for member in local.members or ()}
+    standby_members = [
+        dataclasses.replace(server, listed=listed[identity])
+        for server in servers
+        for identity in [(server.observed.data.cluster_id, server.observed.data.member_id)]
+        if standby_datacenter(server.observed) and server not in voters and identity in listed
+    ]
+    return [*voters, *standby_members]
+
+
+def _refuse_standby_without_voters(
+    servers: t.Sequence[ObservedServer], placed: t.Container[str], refusals: Refusals
+) -> None:
+    """Refuse standby members that are in no cluster, unless a host that is refused may run one of their voters."""
+    if any(server.host in refusals for server in servers if not standby_datacenter(server.observed)):
+        return
+    for server in servers:
+        datacenter = standby_datacenter(server.observed)
+        if datacenter and server.host not in placed:
+            refusals.add("member-without-host/voters", server.host, datacenter=datacenter)
 
 
 def why_left_out(server: ObservedServer) -> str:
@@ -94,8 +129,9 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
     name = settings.get("ETCD_NAME", "")
     overrides = "; ".join(conflicting_drop_ins(observed.service.drop_ins, "", settings))
     owners = [directory.owner for directory in observed.directories if directory.path == observed.data.path]
-    if local is not None and local.status is not None and local.status.is_learner:
-        refusals.add("member-is-learner", host, member_id=local.status.member_id)
+    is_standby = bool(standby_datacenter(observed))
+    if _is_learner(local) and not is_standby:
+        _refuse_learner(host, observed.data.member_id, observed, refusals)
     elif _has_only_sockets(settings):
         reason = "it only listens on unix sockets, where nothing checks a server"
         remedy = "Add http://127.0.0.1:2379 to its listen-client-urls, which all users of the host can reach."
@@ -104,15 +140,8 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
         reason = "its file admits clients by their names (allowed-cn), which no flag or variable does"
         remedy = "Take allowed-cn out of client-transport-security, and restart it. Etcd's users limit clients, too."
         _refuse(host, reason, remedy, refusals)
-    elif local is None or not local.healthy or not local.members:
-        problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
-        if "404 page not found" in problem:
-            reason = "its HTTP gateway is off (enable-grpc-gateway), and the host lacks the library to do without"
-            _refuse(host, reason, "Install the Python library etcd3 there (Debian's python3-etcd3).", refusals)
-            return
-        needs_user = local is not None and local.denied and local.versions is not None
-        code = "unmanaged-member-down/denied" if needs_user else "unmanaged-member-down/unhealthy"
-        refusals.add(code, host, problem=problem)
+    elif local is None or not local.healthy or not (local.members or is_standby):
+        _refuse_without_answer(host, local, refusals)
     elif observed.version is None or observed.version.line not in LINES:
         version = local.versions.server if local.versions is not None else "(unknown)"
         refusals.add("version-unsupported", host, version=version, lines=", ".join(LINES))
@@ -144,6 +173,40 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
         _refuse(host, f"a drop-in would override any unit: {overrides}", remedy, refusals)
 
 
+def _is_learner(local: ObservedEndpoint | None) -> bool:
+    """Return whether a server is a learner. With authentication, a learner returns neither a status nor an error."""
+    if local is None:
+        return False
+    return local.status.is_learner if local.status is not None else local.healthy and not local.problem
+
+
+def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusals: Refusals) -> None:
+    """Refuse a learner that is not known to be a standby. ``observed`` is any host of its cluster."""
+    code = "member-is-learner/datacenters" if allows_standby_members(observed) else "member-is-learner/single"
+    refusals.add(code, subject, member_id=member_id)
+
+
+def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
+    """Refuse a running server that returns no member list. It may be healthy, and only refuse this client."""
+    problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
+    if needs_grpc(problem):
+        reason = f"its HTTP gateway is off or unusable, and the host lacks the library for gRPC ({problem})"
+        _refuse(host, reason, "Install the Python library etcd3 there (Debian's python3-etcd3).", refusals)
+    elif local is not None and local.denied:
+        code = "members-not-observable/certificates" if local.versions is None else "unmanaged-member-down/denied"
+        refusals.add(code, host, problem=problem)
+    else:
+        refusals.add("unmanaged-member-down/unhealthy", host, problem=problem)
+
+
+def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
+    """Refuse members with the same name. A first start by discovery allows that, but an inventory does not."""
+    counts = collections.Counter(server.member.name for server in hosts)
+    for server in hosts:
+        if counts[server.member.name] > 1:
+            _refuse(server.host, f"other members have its name, {server.member.name}", SHARED_NAME_REMEDY, refusals)
+
+
 def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
     urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
     return all(url.strip().startswith("unix") for url in urls.split(","))
@@ -157,14 +220,14 @@ def _refuse_incomplete(
 ) -> None:
     """Refuse learners, and members that none of the hosts runs."""
     present = {server.member.id for server in hosts}
-    statuses = [server.observed.local.status for server in servers if server.observed.local is not None]
-    observed = {status.member_id for status in statuses if status is not None}
+    running = {server.observed.data.member_id for server in servers if server.observed.process is not None}
     local = hosts[0].observed.local
     for member in (local.members or ()) if local is not None else ():
-        if member.is_learner and member.id not in observed:
-            refusals.add("member-is-learner", member.label, member_id=member.id)
-        if member.id in present:
+        if member.id in present or (member.is_learner and member.id in running):
             continue
+        # In two data centers, only its host can tell whether a learner is a standby.
+        if member.is_learner and not allows_standby_members(hosts[0].observed):
+            _refuse_learner(member.label, member.id, hosts[0].observed, refusals)
         address, peer_urls = host_of(member.peer_urls[0]), ", ".join(member.peer_urls)
         own = next((server.host for server in servers if address in server.observed.system.addresses), "")
         neighbour = next((server for server in hosts if server.others and own in ("", server.host)), None)
@@ -179,4 +242,4 @@ def _refuse_incomplete(
             refusals.add("unmanaged-member-down/listed", own, member=member.label, peer_urls=peer_urls)
         else:
             unknown = "".join(f"; {host} {why}" for host, why in absent.items())
-            refusals.add("member-without-host", member.label, peer_urls=peer_urls, absent=unknown)
+            refusals.add("member-without-host/member", member.label, peer_urls=peer_urls, absent=unknown)

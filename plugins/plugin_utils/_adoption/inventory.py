@@ -20,6 +20,7 @@ from ...module_utils._instance.surroundings import NETWORK, directives, without
 from ...module_utils._model import Member, ObservedHost
 from ...module_utils._table import literal, printable, quoted
 from .._desired.unit import template
+from .standby import environment_after_switchover, name_serving_datacenter, standby_datacenter
 from .variables import Variables, defaults_of, own_member, variables_of
 
 # --- Variables that all hosts of a group have in common ---
@@ -104,7 +105,9 @@ class ObservedServer:
     that runs in none.
 
     ``connection`` are the variables by which Ansible connects to it, without those in ``secrets``. ``overridden`` are
-    variables that files beside the inventory set for all hosts, over what a group in it sets.
+    variables that files beside the inventory set for all hosts, over what a group in it sets. ``listed`` is the
+    entry of a standby member in the member list of the voters, since a learner returns no member list.
+    ``credentials`` are the variables ``etcd_connect_*`` with which the server was read.
     """
 
     host: str
@@ -113,6 +116,8 @@ class ObservedServer:
     connection: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
     secrets: tuple[str, ...] = ()
     overridden: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+    listed: Member | None = None
+    credentials: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
     @property
     def others(self) -> tuple[str, ...]:
@@ -123,7 +128,7 @@ class ObservedServer:
     @property
     def member(self) -> Member:
         """Its entry in the member list, which must exist."""
-        member = own_member(self.observed)
+        member = self.listed or own_member(self.observed)
         if member is None:
             raise ValueError(f"{self.host} has no member")
         return member
@@ -142,8 +147,10 @@ class ClusterGroup:
 def describe(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]], *, user: str = ""
 ) -> tuple[ClusterGroup, ...]:
-    """One group for each cluster. ``groups`` are those of the present inventory, and ``user`` is etcd's, if it needs
-    one.
+    """Return one group for each cluster.
+
+    :param groups: the groups of the present inventory.
+    :param user: the etcd user with which the servers were read, if they need a login.
     """
     if len(clusters) == 1:
         service = clusters[0][0].observed.service.name
@@ -185,8 +192,20 @@ def _names_of_clusters(
         yield same[0] if same else f"etcd_{number}"
 
 
+def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
+    """Return all role variables of one host of a cluster."""
+    observed, member = server.observed, server.member
+    datacenter = standby_datacenter(observed) or name_serving_datacenter(other.observed for other in cluster)
+    voter = next((other for other in cluster if not standby_datacenter(other.observed)), None)
+    environment = None
+    if voter is not None and standby_datacenter(observed):
+        environment = environment_after_switchover(observed, member, voter.observed, voter.member)
+    variables = variables_of(observed, member, server.host, datacenter=datacenter, settings_from=environment)
+    return {**variables, **server.credentials}
+
+
 def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
-    described = {server.host: variables_of(server.observed, server.member, server.host) for server in hosts}
+    described = {server.host: _describe_server(server, hosts) for server in hosts}
     overridden = {
         variable
         for server in hosts
@@ -204,7 +223,8 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
     shared, own = split(needed, words)
     connection, own_connection = split({server.host: dict(server.connection) for server in hosts}, {})
     login: Variables = {"etcd_auth_user": user} if user not in ("", "root") else {}
-    downtime: Variables = {"etcd_allow_downtime": True} if len(hosts) < _LEAST_VOTERS else {}
+    voters = [server for server in hosts if not server.member.is_learner]
+    downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _LEAST_VOTERS else {}
     by_host = {
         host: {**own_connection[host], **own[host], **(own_settings[host] if any(own_settings[host].values()) else {})}
         for host in needed
@@ -225,7 +245,7 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
     return {
         name: value
         for name, value in described.items()
-        if name in overridden or value != defaults[name] or name == "etcd_settings"
+        if name in overridden or value != defaults.get(name) or name == "etcd_settings"
     }
 
 
@@ -251,6 +271,12 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
         secrets.append("etcd_auth_password")
     if secrets:
         yield f"Not copied: {', '.join(secrets)}. Encrypt with ansible-vault, and put into group_vars/{GROUP}.yml."
+    serving = name_serving_datacenter(server.observed for server in hosts)
+    if serving:
+        yield (
+            f"The members that serve do not record the name of their data center. Here it is called {serving}. You can "
+            "change that name, which restarts no member."
+        )
     unit = directives(_PLACEHOLDER.sub("", template("etcd.service")))
     lines = {
         f"{name}={value}"
@@ -346,6 +372,8 @@ def _scalar(value: object, *, flow: bool = False) -> str:
         return literal(value)
     if isinstance(value, list):
         return f"[{', '.join(_scalar(item, flow=True) for item in value)}]"
+    if isinstance(value, str):
+        value = "".join(value)  # PyYAML rejects the subclasses of str with which ansible-core tags its values
     container = [value] if flow else value
     text = yaml.safe_dump(container, default_flow_style=True, width=math.inf, allow_unicode=True).rstrip("\n")
     text = text[: -len("\n...")] if text.endswith("\n...") else text

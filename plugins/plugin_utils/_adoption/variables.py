@@ -12,10 +12,12 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import posixpath
 import typing as t
 import urllib.parse
 
 from ...module_utils._address import bracketed, ip_of, is_loopback, unreachable
+from ...module_utils._instance.contained import volume_of
 from ...module_utils._model import Member, ObservedHost, ObservedPath
 from ...module_utils._version import Version
 from .._desired.member import unset_address
@@ -41,9 +43,19 @@ def own_member(observed: ObservedHost) -> Member | None:
     return next((member for member in local.members or () if member.id == local.status.member_id), None)
 
 
-def variables_of(observed: ObservedHost, member: Member, host: str) -> Variables:
-    """All variables of the role by which a healthy server is described, in the order in which people write them."""
-    environment = dict(observed.running)
+def variables_of(
+    observed: ObservedHost,
+    member: Member,
+    host: str,
+    *,
+    datacenter: str = "",
+    settings_from: t.Mapping[str, str] | None = None,
+) -> Variables:
+    """Return all role variables that describe a healthy server, in the order in which people write them.
+
+    :param settings_from: the environment to describe instead of the server's present environment.
+    """
+    environment = dict(settings_from or observed.running)
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
     address, peer_port = _address_of(observed, member)
     advertised = environment.get("ETCD_ADVERTISE_CLIENT_URLS") or _CLIENTS
@@ -52,6 +64,7 @@ def variables_of(observed: ObservedHost, member: Member, host: str) -> Variables
     spec = MemberSpec(
         host=host,
         cluster="",
+        datacenter=datacenter,
         name=member.name,
         address=address,
         version=str(observed.version),
@@ -66,9 +79,12 @@ def variables_of(observed: ObservedHost, member: Member, host: str) -> Variables
     spec, settings = _with_settings(spec, environment)
     if has_to_move(str(settings.get("wal-dir", ""))):
         settings.pop("wal-dir")  # the log moves to the data
+    if "log-outputs" in settings:
+        settings["log-outputs"] = _log_outputs_on_host(str(settings["log-outputs"]), spec.service)
     return {
         "etcd_name": member.name,
         "etcd_address": address,
+        "etcd_datacenter": datacenter,
         "etcd_listen_address": spec.listen_address,
         "etcd_client_port": client_port,
         "etcd_peer_port": peer_port,
@@ -81,6 +97,17 @@ def variables_of(observed: ObservedHost, member: Member, host: str) -> Variables
         **_directories(observed),
         "etcd_settings": settings,
     }
+
+
+def _log_outputs_on_host(outputs: str, service: str) -> str:
+    """Replace log files in volumes by files below ``/var/log``.
+
+    Only root can enter the directories of a container engine, and the engine deletes a volume without a container.
+    """
+    return ",".join(
+        f"/var/log/{service}/{posixpath.basename(output)}" if volume_of(output) else output
+        for output in outputs.split(",")
+    )
 
 
 def _address_of(observed: ObservedHost, member: Member) -> tuple[str, int]:
@@ -121,6 +148,7 @@ def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Vari
     return {
         "etcd_name": host,
         "etcd_address": unset_address(observed),
+        "etcd_datacenter": "",
         "etcd_listen_address": "",
         "etcd_client_port": CLIENT_PORT,
         "etcd_peer_port": PEER_PORT,

@@ -383,3 +383,25 @@ def test_data_that_ends_with_its_server(held: bool, reason: str) -> None:
     (refusal,) = refused([change(server, "data", state="absent", held=held)]).refusals
     assert refusal.code == "adoption-differs"
     assert reason in refusal.reason
+
+
+def test_a_log_file_leaves_its_volume() -> None:
+    outputs = "stderr,/var/lib/docker/volumes/kolla_logs/_data/etcd/etcd.log"
+    tool = Tool(lambda name, address: {**plain(name, address), "log-outputs": outputs})
+    assert content(cluster(tool, *HOSTS))["vars"]["etcd_settings"] == {"log-outputs": "stderr,/var/log/etcd/etcd.log"}
+
+
+def test_single_members_with_the_same_ids_are_separate_clusters() -> None:
+    """All servers with the default configuration of a package have the same IDs."""
+    servers = [*cluster(PLAIN, "a1"), *cluster(PLAIN, "b1", addresses=["192.0.2.21"])]
+    assert [[server.host for server in hosts] for hosts in clusters_of(servers)] == [["a1"], ["b1"]]
+
+
+def test_strings_that_ansible_has_tagged() -> None:
+    """Since ansible-core 2.19, the user of ``-u root`` is such a string."""
+
+    class Tagged(str):
+        __slots__ = ()
+
+    servers = [dataclasses.replace(one, connection={"ansible_user": Tagged("root")}) for one in cluster(PLAIN, *HOSTS)]
+    assert content(servers)["vars"] == {"ansible_user": "root"}

@@ -9,13 +9,17 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedPath
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedEndpoint, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (
     PLAIN,
     change,
     clusters_of,
+    content,
+    refused,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_adoption import unmanaged
@@ -134,3 +138,31 @@ def test_who_has_the_data() -> None:
         lambda: with_unit(DynamicUser="yes"),
         lambda: with_unit(DynamicUser="no", User="etcd"),
     )
+
+
+def test_members_with_one_name() -> None:
+    hosts = ("etcd1", "etcd2", "etcd3")
+    tried(
+        "plugin_utils/_adoption/clusters.py",
+        "Give each member a name of its own (--name or ETCD_NAME) in its present configuration, and restart them one "
+        "at a time. A restart renames a member, and keeps its data and ID.",
+        lambda: clusters_of(cluster(PLAIN, *hosts, names=["etcd"] * 3)),
+        lambda: clusters_of(cluster(PLAIN, *hosts)),
+    )
+
+
+def test_a_server_whose_certificate_has_another_ca_is_not_called_broken() -> None:
+    problem = "u1 has a certificate that is not trusted: unable to get local issuer certificate."
+    error = refused([change(SERVER, local=ObservedEndpoint("u1", healthy=False, problem=problem, denied=True))])
+    assert error.remedy.startswith("Set etcd_connect_ca_path to")
+    credentials = {"etcd_connect_ca_path": "/pki/server-ca.crt"}
+    assert credentials.items() <= content([dataclasses.replace(SERVER, credentials=credentials)])["vars"].items()
+
+
+@pytest.mark.parametrize(
+    "problem",
+    ["error reading server preface", "CommonName of client sending a request against gateway will be ignored"],
+)
+def test_a_gateway_that_cannot_serve_needs_no_repair_or_password(problem: str) -> None:
+    error = refused([change(SERVER, "local", members=None, status=None, denied=True, problem=problem)])
+    assert error.remedy.startswith("Install the Python library etcd3")

@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognise the standby members of a cluster in two data centers, and describe them. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+import urllib.parse
+
+from ...module_utils._address import bracketed, host_of
+from ...module_utils._model import Member, ObservedHost
+from .._desired.datacenters import STANDS_BY
+from .._desired.variables import MOST_LEARNERS
+
+_LISTEN_CLIENTS, _QUOTA = "ETCD_LISTEN_CLIENT_URLS", "ETCD_QUOTA_BACKEND_BYTES"
+_SERVING_NAMES = ("main", "other")
+
+
+def standby_datacenter(observed: ObservedHost) -> str:
+    """Return the data center of a server that is configured as a standby member, or an empty string."""
+    return observed.running.get(STANDS_BY, "")
+
+
+def allows_standby_members(observed: ObservedHost) -> bool:
+    """Return whether a server has the limit of learners that the collection sets for two data centers."""
+    return observed.running.get("ETCD_MAX_LEARNERS") == str(MOST_LEARNERS)
+
+
+def name_serving_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
+    """Choose a name for the data center that serves, or return an empty string if no member is a standby.
+
+    Only standby members record the name of their data center.
+    """
+    taken = set(filter(None, map(standby_datacenter, cluster)))
+    return next((name for name in _SERVING_NAMES if name not in taken), _SERVING_NAMES[0]) if taken else ""
+
+
+def environment_after_switchover(
+    standby: ObservedHost, standby_member: Member, voter: ObservedHost, voter_member: Member
+) -> dict[str, str]:
+    """Return the environment that a standby member needs once its data center serves.
+
+    A standby member listens on loopback and has no quota, whatever the inventory says. If these two values were written
+    to the inventory, no client could reach the member after a switchover. The values of a voter take their place.
+    """
+    hosts = {
+        _listen_host(voter): _listen_host(standby),
+        host_of(voter_member.peer_urls[0]): host_of(standby_member.peer_urls[0]),
+    }
+    ports = {_client_port(voter): _client_port(standby)}
+    urls = [_translate_url(url.strip(), hosts, ports) for url in voter.running.get(_LISTEN_CLIENTS, "").split(",")]
+    return {**standby.running, _LISTEN_CLIENTS: ",".join(urls), _QUOTA: voter.running.get(_QUOTA, "")}
+
+
+def _listen_host(observed: ObservedHost) -> str:
+    return host_of(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
+
+
+def _client_port(observed: ObservedHost) -> int | None:
+    return urllib.parse.urlsplit(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
+
+
+def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
+    """Replace the host and the port of a URL by their counterparts, where they have any."""
+    parts = urllib.parse.urlsplit(url)
+    if parts.scheme not in ("http", "https") or not parts.hostname:
+        return url
+    return (
+        f"{parts.scheme}://{bracketed(hosts.get(parts.hostname, parts.hostname))}:{ports.get(parts.port) or parts.port}"
+    )

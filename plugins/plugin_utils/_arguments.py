@@ -70,7 +70,7 @@ class ValidatingAction(Action):
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
-        comments = comment_warnings(values, variables)
+        comments = comment_warnings(spec, variables)
         result.update({"warnings": comments} if comments else {})
         errors = problems(spec, values)
         check = _RULES.get(os.path.basename(variables["role_path"]))
@@ -107,14 +107,14 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
     ]
 
 
-def comment_warnings(values: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]) -> list[str]:
+def comment_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> list[str]:
     """Return a warning for each value that seems to end with a comment of an INI inventory.
 
     This is no error, because a running cluster may already have such a name or password. Values are not shown, because
     they may be secret.
 
-    :param values: the evaluated variables of the role.
-    :param variables: all variables of the host, as they were set.
+    :param names: the variables of the role.
+    :param variables: all variables of the host before evaluation, so that defaults that use a value are not named, too.
     """
     inventory = str(variables.get("inventory_file") or "")
     if not inventory or inventory.endswith((".yml", ".yaml", ".json")):
@@ -123,8 +123,9 @@ def comment_warnings(values: t.Mapping[str, t.Any], variables: t.Mapping[str, t.
         f"The value of {name} seems to end with a comment. In a [GROUP:vars] section of an INI inventory, Ansible "
         "takes the rest of the line as the value. Move the comment to a line of its own, unless a running cluster "
         "already uses the whole value."
-        for name, value in values.items()
-        if isinstance(value, str) and _TRAILING_COMMENT.fullmatch(value) and not is_vaulted(variables.get(name))
+        for name in names
+        for value in [variables.get(name)]
+        if not is_vaulted(value) and isinstance(value, str) and _TRAILING_COMMENT.fullmatch(value)
     ]
 
 

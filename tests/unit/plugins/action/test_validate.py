@@ -172,7 +172,7 @@ def test_tags_that_an_include_does_not_pass_on(inner: list[str], selected: list[
 @pytest.mark.parametrize("name", ["etcd_cluster_name", "etcd_data_dir", "etcd_auth_password"])
 def test_a_comment_in_an_ini_value_is_named_without_the_value(name: str) -> None:
     given = {name: "/shop  # the test cluster"}
-    result, _module = validate(None, inventory_file="/srv/hosts", **given)
+    result, _module = validate(None, inventory_file="/srv/hosts", inventory_dir="/srv", **given)
     (warning,) = result["warnings"]
     assert f"{name} seems to end with a comment" in warning
     assert "shop" not in warning

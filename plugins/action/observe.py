@@ -18,7 +18,7 @@ from ..plugin_utils._compat import as_data, read_pipelining
 from ..plugin_utils._desired.backup import digest, schedule, timer_environment, timer_options
 from ..plugin_utils._desired.member import kept_version, unset_address
 from ..plugin_utils._desired.settings_table import NEWEST
-from ..plugin_utils._desired.variables import CONTAINERS
+from ..plugin_utils._desired.variables import CONTAINERS, connect_options
 from ..plugin_utils._hosts import OBSERVED
 from ..plugin_utils._restore_source import moment_to_restore
 from ..plugin_utils._task_variables import spec_of
@@ -33,6 +33,7 @@ _SAME = (
 NEEDED = (
     *(*_SAME, "install", "release", "settings", "user", "auth_user", "restore", "client_port", "peer_port", "firewall"),
     *("python_client", "python_requirements", "reached_at"),
+    *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )
 # What sudo, su and doas print if they refuse to run without a terminal. The words are the same in most translations.
@@ -112,6 +113,7 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
     contained = spec.get("deployment") in CONTAINERS
     options = {
         **{name: spec.get(name) for name in _SAME},
+        **connect_options(spec),
         "wal_dir": settings.get("wal-dir") or f"{spec.get('data_dir')}/member/wal",
         "owner": spec.get("user"),
         "user": spec.get("auth_user"),

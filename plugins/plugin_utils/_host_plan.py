@@ -19,7 +19,7 @@ from ..module_utils._version import Version
 from ._desired.backup import timer_options
 from ._desired.datacenters import STANDS_BY
 from ._desired.member import desired_member
-from ._desired.variables import MemberSpec, listen_address, peer_url
+from ._desired.variables import MemberSpec, connect_options, listen_address, peer_url
 from ._inventory_dir import existing
 from ._owner import NamedCluster
 from ._planner.plan import (
@@ -105,7 +105,7 @@ def host_plan(
         step_of(desired.host, cluster_plan, number, everyone, at_once=at_once)
         for number in range(len(cluster_plan.turns))
     ]
-    login = credentials(desired)
+    login = {**credentials(desired), **connect_options(vars(spec))}
     others = peers(desired, cluster_plan, cluster)
     observed = cluster.observed[desired.host]
     local = observed.local
@@ -318,6 +318,7 @@ def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
         **{name: getattr(spec, name) for name in _OPTIONS},
+        **connect_options(vars(spec)),
         "owner": spec.user,
     }
     return {name: value for name, value in options.items() if value != ""}

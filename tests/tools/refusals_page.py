@@ -31,6 +31,10 @@ cluster etcd: nothing was changed:
 
 The codes are stable. For programs, the result of the failed task contains the list `refusals`, with `code`, `subject`,
 `reason` and `remedy`.
+
+All playbooks need Ansible's strategy `linear`. With `free` or `host_pinned`, a run is refused, or Ansible itself says
+that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg` or the play, or set
+`ANSIBLE_STRATEGY=linear`.
 """
 
 

@@ -19,6 +19,7 @@ from .._desired.datacenters import STANDS_BY
 from .._desired.variables import cluster_id_of, ids_of
 from .._findings.findings import APPLIED, Server, findings_of
 from .._planner.fencing import describe_lost, describe_problems, find_lost_members
+from .._planner.split import label_clusters
 from .._restore_source import HostBackup, backups_on, own_backups
 from .._tls.own import first_expiry
 
@@ -215,10 +216,10 @@ def cluster_status(
 def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
     """The clusters that run, or that there is data of if none does: their IDs and hosts."""
     clusters: dict[tuple[str, str], set[str]] = {}
+    labels = label_clusters(observed)
     for host, each in observed.items():
         cluster = cluster_id_of(each)
-        # All servers that were started without settings have the same ID.
-        key = (cluster, "" if known_ids([cluster]) else host)
+        key = (cluster, labels[host])
         if cluster:
             clusters.setdefault(key, set()).add(host)
     running = {key: hosts for key, hosts in clusters.items() if any(_runs(observed[host]) for host in hosts)}

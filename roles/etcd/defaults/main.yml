@@ -49,6 +49,9 @@ etcd_tls_dir: "{{ __etcd_inventory_dir ~ '/.etcd/pki/' ~ etcd_cluster_name if __
 etcd_tls_names: []
 etcd_tls_authorities: {}
 etcd_tls_new_authority: false
+etcd_connect_ca_path: ""
+etcd_connect_client_cert: ""
+etcd_connect_client_key: ""
 
 etcd_deployment: systemd
 etcd_install: release

@@ -275,6 +275,26 @@ argument_specs:
             until you remove C(previous-ca.crt) from O(etcd_tls_dir).
         type: bool
         default: false
+      etcd_connect_ca_path:
+        description:
+          - The file on each host with the CA of the server certificates, by default C(trusted-ca-file).
+          - Only for certificates of your own. Runs, backups and C(etcdctl) verify the members with it.
+        type: str
+        default: ""
+        version_added: 1.1.0
+      etcd_connect_client_cert:
+        description:
+          - The file on each host with the client certificate of runs, backups and C(etcdctl), by default
+            C(client-cert-file) or C(cert-file).
+          - Only for certificates of your own.
+        type: str
+        default: ""
+        version_added: 1.1.0
+      etcd_connect_client_key:
+        description: The file on each host with the key of O(etcd_connect_client_cert).
+        type: str
+        default: ""
+        version_added: 1.1.0
       etcd_settings:
         description:
           - Any of etcd's settings, by the name of its flag. V(null) removes a setting, for example one from a

@@ -9,6 +9,9 @@
     any_service: true
     user: "{{ __etcd_user | default(omit, true) }}"
     password: "{{ etcd_auth_password if __etcd_user else omit }}"
+    ca_path: "{{ etcd_connect_ca_path | quorum.etcd.typed('text') | default(omit, true) }}"
+    client_cert: "{{ etcd_connect_client_cert | quorum.etcd.typed('text') | default(omit, true) }}"
+    client_key: "{{ etcd_connect_client_key | quorum.etcd.typed('text') | default(omit, true) }}"
   register: __etcd_observed
 
 # See status.yml.

@@ -18,6 +18,7 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import (
     APT,
     LAB,
+    ROOT,
     VERSION,
     Cluster,
     Host,
@@ -335,7 +336,9 @@ def test_dns_that_hangs_does_not_delay_a_start(make_sides: MakeSides) -> None:
 
 def test_a_release_that_would_not_restart_after_a_switchover(make_sides: MakeSides) -> None:
     subprocess.run([LAB / "build-release", "3.6.3"], check=True)
-    cluster = make_sides(etcd_version="3.6.3")
+    checksum, name = (ROOT / ".cache/mirror/v3.6.3/SHA256SUMS").read_text().split()
+    architecture = name.rpartition("-")[2].partition(".")[0]
+    cluster = make_sides(etcd_version="3.6.3", etcd_release_checksums={"3.6.3": {architecture: checksum}})
     assert "etcd before 3.6.4 may not start again" in cluster.site().output
     refused = cluster.play("quorum.etcd.switchover", etcd_switchover_to="ams", fails=True)
     assert "[datacenter-not-ready]" in refused.messages

@@ -15,15 +15,18 @@ import os
 import secrets
 import socket
 import struct
+import time
 import traceback
 import typing as t
 
 from ._errors import QuorumError
+from ._waiting import Waiting
 
 OPTIONS = {"return_after": {"type": "float", "default": 0.0}, "job": {"type": "str"}}
 """Those of such a module; documented in the fragment ``_background``."""
 
 _KEPT = 600.0  # seconds for which the outcome waits: the run may have been killed
+_RETRY_SECONDS = 0.1
 
 Result = t.Dict[str, t.Any]
 
@@ -39,7 +42,7 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(params["return_after"])
         try:
-            connection.connect(f"\0{job}")
+            _connect(connection, job, params["return_after"])
             if not _is_own(connection):
                 raise ConnectionRefusedError
             outcome = json.loads(b"".join(iter(lambda: connection.recv(1 << 16), b"")))
@@ -51,6 +54,24 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
     if "result" in outcome:
         return t.cast("Result", outcome["result"])
     raise QuorumError(outcome["message"], remedy=outcome["remedy"], **outcome["details"])
+
+
+def _connect(connection: socket.socket, job: str, seconds: float) -> None:
+    """Connect to the process of a job.
+
+    The process accepts no connections while it works, so earlier calls fill its backlog. A full backlog proves that the
+    process is alive.
+
+    :raises socket.timeout: the backlog is still full after ``seconds``.
+    :raises OSError: the process has ended.
+    """
+    waiting = Waiting(job, time.monotonic(), seconds)
+    while not waiting.is_over(time.monotonic()):
+        with contextlib.suppress(BlockingIOError):
+            connection.connect(f"\0{job}")
+            return
+        time.sleep(min(_RETRY_SECONDS, seconds))
+    raise socket.timeout
 
 
 def _start(work: t.Callable[[], Result]) -> str:

@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Calls that take long: limited in time, or several at once."""
+"""The state of a wait and the rule that ends it, and helpers for calls that take long."""
 
 from __future__ import annotations
 
 import concurrent.futures
+import dataclasses
 import socket
 import threading
 import time
@@ -16,6 +17,48 @@ Item = t.TypeVar("Item")
 Result = t.TypeVar("Result")
 
 _MOST = 32  # threads
+_SAMPLES_PER_LIMIT = 10
+
+
+@dataclasses.dataclass(frozen=True)
+class Waiting:
+    """A wait for ``awaited`` that began at ``since``. All times are seconds of a monotonic clock.
+
+    The wait is over after ``limit_seconds`` without progress. A wait that is given no samples of work therefore has a
+    fixed deadline. Work of up to ``idle_rate`` units per second is not progress. ``progressed`` is the time of the last
+    progress, ``work`` the most work that was seen, and ``sampled`` the time of the last sample that was evaluated.
+    """
+
+    awaited: str
+    since: float
+    limit_seconds: float
+    idle_rate: float = 0.0
+    progressed: float | None = None
+    work: float | None = None
+    sampled: float = 0.0
+
+    def with_work(self, now: float, work: float | None) -> Waiting:
+        """Return the state after a sample of the total work so far, which is ``None`` if it cannot be measured.
+
+        Only work beyond the highest earlier sample is progress, so an attempt that starts over does not count twice.
+        """
+        if work is None:
+            return self
+        if self.work is None:
+            return dataclasses.replace(self, work=work, sampled=now)
+        elapsed = now - self.sampled
+        if elapsed < self.limit_seconds / _SAMPLES_PER_LIMIT:
+            return self
+        progressed = now if work - self.work > self.idle_rate * elapsed else self.progressed
+        return dataclasses.replace(self, progressed=progressed, work=max(work, self.work), sampled=now)
+
+    def seconds_left(self, now: float) -> float:
+        """Return how long the wait lasts without further progress. The result is negative once the wait is overdue."""
+        return (self.since if self.progressed is None else self.progressed) + self.limit_seconds - now
+
+    def is_over(self, now: float) -> bool:
+        """Return whether to give up. Giving up does not cancel what was awaited: that is the caller's decision."""
+        return self.seconds_left(now) <= 0
 
 
 def started(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
@@ -47,10 +90,10 @@ def look_until(
     look: t.Callable[[], Result], is_over: t.Callable[[Result], object], seconds: float, pause: float
 ) -> Result:
     """The first result of a function that ends the wait, or the one after so many seconds."""
-    deadline = time.monotonic() + seconds
+    waiting = Waiting("a result", time.monotonic(), seconds)
     while True:
         result = look()
-        if is_over(result) or time.monotonic() >= deadline:
+        if is_over(result) or waiting.is_over(time.monotonic()):
             return result
         time.sleep(pause)
 

@@ -30,6 +30,7 @@ from .._errors import (
     Unreachable,
 )
 from .._model import Member
+from .._waiting import Waiting
 from .health import ClusterHealth, MemberHealth, health_of
 from .lock import WHEN_HELD, Lock
 from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text
@@ -75,13 +76,13 @@ def reconcile(
     :raises ClientError: etcd rejected a change for a permanent reason, such as a missing permission.
     """
     reconciler = _Reconciler(cluster, desired, dry=dry, lock=lock)
-    deadline = time.monotonic() + timeout
+    waiting = Waiting("the change of the member list", time.monotonic(), timeout)
     obstacle: float | None = None
     pause = FIRST_PAUSE
     accepted_changes = 0
     with lock or contextlib.nullcontext():
         while True:
-            result = reconciler.attempt(max(min(call_timeout, deadline - time.monotonic()), CHECK_TIMEOUT))
+            result = reconciler.attempt(max(min(call_timeout, waiting.seconds_left(time.monotonic())), CHECK_TIMEOUT))
             if isinstance(result, MemberResult):
                 return dataclasses.replace(result, waited=0.0 if obstacle is None else time.monotonic() - obstacle)
             if result is None:
@@ -89,7 +90,7 @@ def reconcile(
             elif obstacle is None:
                 obstacle = time.monotonic()
             # An accepted change is in the next member list, which is read even if the time is up.
-            if time.monotonic() >= deadline and (result is not None or accepted_changes > MOST_CHANGES):
+            if waiting.is_over(time.monotonic()) and (result is not None or accepted_changes > MOST_CHANGES):
                 raise _timed_out(desired, result, timeout)
             pause = FIRST_PAUSE if result is None else min(pause * 1.5, LAST_PAUSE)
             time.sleep(pause)

@@ -21,6 +21,7 @@ from .._client.client import Client
 from .._client.cluster import ClusterClient, on_any
 from .._errors import ClientError, NotFound, Refused, Rejected, Unavailable, Unreachable
 from .._model import Member
+from .._waiting import Waiting
 from .health import health_of, obstacles
 from .lock import WHEN_HELD, Lock
 from .member import CALL, REQUESTS
@@ -75,8 +76,8 @@ class Switchover:
 
         :raises Refused: it cannot begin, or did not end in time. What was changed stays changed.
         """
-        members, leader, clients = self._begin(time.monotonic() + timeout, dry=dry)
-        deadline = time.monotonic() + timeout
+        members, leader, clients = self._begin(timeout, dry=dry)
+        waiting = Waiting("the change of the voters", time.monotonic(), timeout)
         changes: list[str] = []
         problem: ClientError | None = None
         with self.lock:
@@ -84,7 +85,7 @@ class Switchover:
                 change = next_change(members, leader, self.coming, self.leaving)
                 if change is None or dry:
                     return changes if change is None else [str(change)]
-                if time.monotonic() >= deadline:
+                if waiting.is_over(time.monotonic()):
                     raise self._unfinished(change, problem, timeout)
                 servers = self._in_order(clients, leader)
                 try:
@@ -101,8 +102,9 @@ class Switchover:
                 elif change.kind == "lead":
                     self.coming = (*self.coming[1:], self.coming[0])  # another one may be able to
 
-    def _begin(self, deadline: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
+    def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
         """The members, their leader and a client for each, once nothing is in the way and the lock is held."""
+        waiting = Waiting("a cluster that can switch over", time.monotonic(), timeout)
         is_settled = False
         while True:
             observed = self.cluster.observe(timeout=CALL)
@@ -126,7 +128,7 @@ class Switchover:
                     reasons = [error.message.rstrip(".")]
             if not reasons and now.leader is not None:
                 return members, now.leader.id, clients
-            if dry or time.monotonic() >= deadline:
+            if dry or waiting.is_over(time.monotonic()):
                 raise Refused(
                     f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
                     remedy=WHEN_HELD if "another run" in reasons[0] else "Repair this, then run again.",

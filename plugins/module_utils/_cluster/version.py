@@ -19,6 +19,7 @@ from .._client.cluster import on_any
 from .._errors import ClientError, Refused, Rejected, Unavailable, Unreachable
 from .._model import Clock, ObservedEndpoint
 from .._version import Version
+from .._waiting import Waiting
 from .health import cluster_version, downgrade_in
 
 CHECK_TIMEOUT = 1.5
@@ -44,13 +45,13 @@ class VersionChange:
 
         :raises Refused: the cluster version is still too low after ``limit`` seconds.
         """
-        begun = self.clock.monotonic()
+        waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
         while True:
             observed = [endpoint for endpoint in self.check_endpoints(self.clients, CHECK_TIMEOUT) if endpoint.healthy]
             cluster = cluster_version(observed)
             if cluster is None or cluster[:2] >= (desired.major, desired.minor - 1):
                 return
-            if self.clock.monotonic() - begun >= self.limit:
+            if waiting.is_over(self.clock.monotonic()):
                 below = f"{desired.major}.{desired.minor - 1}"
                 raise Refused(
                     f"{desired} needs cluster version {below}, but the cluster is still at {cluster.line} "
@@ -68,7 +69,7 @@ class VersionChange:
             that this call enabled is then cancelled.
         """
         target = Version.parse(f"{line}.0")
-        begun = self.clock.monotonic()
+        waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
         done: list[str] = []
         while True:
             observed = self.check_endpoints(self.clients, CHECK_TIMEOUT)
@@ -88,7 +89,7 @@ class VersionChange:
                 reason = f"its version is still {cluster}, and etcd only lowers it while every member answers"
             elif lowered:
                 reason = f"data is still stored in a newer format at {', '.join(behind)}"
-            if self.clock.monotonic() - begun >= self.limit:
+            if waiting.is_over(self.clock.monotonic()):
                 if done and healthy:
                     with contextlib.suppress(ClientError):
                         on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL))

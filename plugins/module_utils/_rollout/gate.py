@@ -14,6 +14,7 @@ from .._cluster.lock import WHEN_HELD
 from .._cluster.quorum import gate, tolerates_restart
 from .._errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
 from .._model import Member, ObservedEndpoint
+from .._waiting import Waiting
 from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
 
 PAUSE = 0.2
@@ -71,7 +72,7 @@ class Gate:
         :raises Refused: the cluster cannot spare it within ``gate_timeout``.
         """
         request, clock = self.request, self.context.clock
-        began = clock.monotonic()
+        waiting = Waiting("a quorum without this member", clock.monotonic(), request.gate_timeout)
         outage = max(min(_longest_election(environment), request.gate_timeout / 2), UNHEALTHY_AFTER)
         unhealthy_since: float | None = None
         passes = False
@@ -93,7 +94,7 @@ class Gate:
                 passes, reason = verdict.passes, verdict.reason
                 if not passes and request.allow_downtime:
                     hopeless = not tolerates_restart(view.members, view.member_id)
-                    passes = hopeless or moment - began >= min(GRACE, request.gate_timeout)
+                    passes = hopeless or moment - waiting.since >= min(GRACE, request.gate_timeout)
                     self.result.downtime = passes
                 if passes and (self.context.lock.held or self._lockless):
                     self.result.downtime = self.result.downtime or verdict.downtime
@@ -103,7 +104,7 @@ class Gate:
                     break
                 if passes:
                     reason = self._acquire_lock(view, environment)
-                    if not reason and moment - began < request.gate_timeout:
+                    if not reason and not waiting.is_over(moment):
                         continue  # check again: the cluster may have changed before we had the lock
                     reason = reason or "checking the members takes longer than the lock lasts"
             else:
@@ -112,7 +113,7 @@ class Gate:
             is_needed = (bool(view.client_urls) and not passes) or (self.everyone and bool(request.peers))
             if unhealthy_since is not None and moment - unhealthy_since >= outage and not is_needed:
                 break  # it is down anyway, a restart can only help
-            if moment - began >= request.gate_timeout:
+            if waiting.is_over(moment):
                 if view.denied and not view.members:
                     raise Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN)
                 raise self._refusal(reason, busy=passes, unanswered=view.self_healthy and not view.members)
@@ -226,11 +227,11 @@ class Gate:
             return
         target, clock = targets[0], self.context.clock
         client = self.servers.client(local_url(environment))
-        deadline = clock.monotonic() + TRANSFER_TIMEOUT
+        waiting = Waiting("another leader", clock.monotonic(), TRANSFER_TIMEOUT)
         try:
             client.move_leader(target.id, timeout=TRANSFER_TIMEOUT)
             while client.status(timeout=CHECK_TIMEOUT).leader_id in {"", view.member_id}:
-                if clock.monotonic() > deadline:
+                if waiting.is_over(clock.monotonic()):
                     self.result.notes.append(f"leadership did not move to {target.label} within {TRANSFER_TIMEOUT:g} s")
                     return
                 clock.sleep(0.02)

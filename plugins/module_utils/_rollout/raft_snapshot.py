@@ -14,6 +14,7 @@ from .._errors import ClientError, InvalidInput, Refused
 from .._instance import environment as _environment
 from .._instance.files import release_name
 from .._model import ObservedData, ObservedFiles, ObservedProcess
+from .._waiting import Waiting
 from .context import LOGIN_TIMEOUT
 from .wait import FIRST_PAUSE, ExpectedProcess, NotHealthy, Wait
 
@@ -61,12 +62,12 @@ class RaftSnapshot:
 
     def _wait_until_taken(self, release: str, before: ObservedData) -> ObservedData:
         context, request, clock = self.wait.context, self.wait.request, self.wait.context.clock
-        deadline = clock.monotonic() + request.start_timeout
+        waiting = Waiting("a raft snapshot", clock.monotonic(), request.start_timeout)
         while True:
             data = context.data(before.path, before.wal_path)
             if (data.snapshot_index or 0) >= request.snapshot_index:
                 return data
-            if clock.monotonic() >= deadline:
+            if waiting.is_over(clock.monotonic()):
                 raise NotHealthy(
                     f"{release} took no raft snapshot up to index {request.snapshot_index} within "
                     f"{request.start_timeout:g} s",

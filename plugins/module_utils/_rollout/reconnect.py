@@ -24,6 +24,7 @@ from .._errors import ClientError, Refused, Unavailable
 from .._instance import datadir
 from .._snapshot.programs import Programs
 from .._snapshot.server import TemporaryServer, serving
+from .._waiting import Waiting
 from .relay import Relay, place_of
 
 Urls = t.Tuple[str, ...]
@@ -55,16 +56,16 @@ def reconnect(
     first = distinct(listed, moved)
     peers = [place_of(url) for members in (listed, present, first) for urls in members.values() for url in urls]
     with contextlib.closing(Relay(peers)) as relay, _server(programs, environment, owner, relay) as server:
-        deadline = time.monotonic() + limit  # however long it has read its data before
+        waiting = Waiting("the new addresses", time.monotonic(), limit)  # however long it has read its data before
         former = places(listed, moved)
         relay.lead(former)
-        _wait_for_quorum(server, former, deadline)
+        _wait_for_quorum(server, former, waiting)
         for identifier, urls in first.items():
-            _move(server, clients, identifier, urls, deadline)
+            _move(server, clients, identifier, urls, waiting)
         if first != moved:
             relay.lead({})  # from now on, former places are present ones
             for identifier, urls in moved.items():
-                _move(server, clients, identifier, urls, deadline)
+                _move(server, clients, identifier, urls, waiting)
     return [f"change the peer URLs of {member_id} to {','.join(urls)}" for member_id, urls in moved.items()]
 
 
@@ -78,10 +79,10 @@ def _server(
     return serving(programs, data_dir, owner=owner, connected=True, leaderless=0, **settings)
 
 
-def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], deadline: float) -> None:
+def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: Waiting) -> None:
     while not server.healthy():
         server.verify_running()
-        if time.monotonic() > deadline:
+        if waiting.is_over(time.monotonic()):
             raise Refused(
                 "The members did not elect a leader, although this one tried to reach all of them at their present "
                 "addresses.",
@@ -91,7 +92,7 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], deadline:
         time.sleep(_PAUSE)
 
 
-def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, deadline: float) -> None:
+def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting) -> None:
     """Change a member's peer URLs, and wait until this server has them."""
     problem = "the member list does not show it"
     while set(server.peer_urls().get(identifier, ())) != set(urls):
@@ -99,7 +100,7 @@ def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str,
             on_any(clients, lambda client: client.member_update(identifier, urls, timeout=_CALL))
         except ClientError as error:
             problem = error.message
-        if time.monotonic() > deadline:
+        if waiting.is_over(time.monotonic()):
             raise Unavailable(
                 f"The peer URLs of member {identifier} could not be changed to {','.join(urls)}: {problem}",
                 remedy="Run again.",

@@ -16,9 +16,10 @@ import subprocess
 import time
 import typing as t
 
+from .._waiting import Waiting
+
 PATIENCE = 300.0  # seconds for which a program may stand still: at a low priority, it waits for all others
 IDLE, IDLE_SERVER = 0.001, 0.1  # work in a second that is none: connections are kept alive, and etcd sends heartbeats
-_LOOKS = 10  # within the limit
 _PAUSE = 1.0
 
 
@@ -57,10 +58,18 @@ def work_of(pid: int) -> float:
     done = 0.0
     with contextlib.suppress(OSError):  # it has ended, or belongs to another user
         done += processor_time(pid)
-        counters = dict(line.split(": ") for line in _read_io_counters(pid).splitlines())
+        counters = io_counters(pid)
         # Files that are mapped into memory, as databases are, only count in read_bytes.
-        done += sum(int(counters[name]) for name in ("rchar", "wchar", "read_bytes")) / 1e6
+        done += sum(counters[name] for name in ("rchar", "wchar", "read_bytes")) / 1e6
     return done
+
+
+def io_counters(pid: int) -> dict[str, int]:
+    """Return the kernel's I/O counters of a process by name.
+
+    :raises OSError: the process has ended, or belongs to another user.
+    """
+    return {name: int(value) for name, value in (line.split(": ") for line in _read_io_counters(pid).splitlines())}
 
 
 def _read_io_counters(pid: int) -> str:
@@ -84,26 +93,15 @@ def work_of_server(pid: int) -> float:
 
 
 class Progress:
-    """Notices that work stands still for ``limit`` seconds. ``idle`` is how much in a second does not count.
-
-    ``moved`` is when it has last moved, or began.
-    """
+    """Tracks the ``Waiting`` for one process, which may do ``idle`` work per second without making progress."""
 
     def __init__(self, now: float, limit: float = PATIENCE, idle: float = IDLE) -> None:
-        self._limit = limit
-        self._idle = idle
-        self._looked = self.moved = now
-        self._done: float | None = None
+        self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
-        """Whether nothing has moved for too long. ``done`` is all work until now, ``None`` if there is none to see."""
-        passed = now - self._looked
-        if done is not None and (self._done is None or passed >= self._limit / _LOOKS):
-            # A new process has done less.
-            if self._done is not None and abs(done - self._done) >= self._idle * passed:
-                self.moved = now
-            self._done, self._looked = done, now
-        return now - self.moved >= self._limit
+        """Return whether the wait is over. ``done`` is all work until now, or ``None`` if it cannot be measured."""
+        self._waiting = self._waiting.with_work(now, done)
+        return self._waiting.is_over(now)
 
 
 def run(command: t.Sequence[str], patience: float = PATIENCE, **options: t.Any) -> subprocess.CompletedProcess[str]:

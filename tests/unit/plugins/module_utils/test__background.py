@@ -82,3 +82,14 @@ def test_work_that_was_killed_is_begun_again_by_the_next_run(tmp_path: Path) -> 
         lambda: in_background(work, lambda: "", {**LATER, "job": first["job"]}),
         run_again,
     )
+
+
+def test_work_outlasts_more_questions_than_the_backlog_of_its_socket_holds(tmp_path: Path) -> None:
+    done = tmp_path / "done"
+    job = in_background(waits_for(done), lambda: "", AT_ONCE)["job"]
+    try:
+        for _question in range(150):
+            assert in_background(waits_for(done), lambda: "", {"return_after": 0.001, "job": job})["waiting"]
+    finally:
+        done.touch()
+    assert in_background(waits_for(done), lambda: "", {**LATER, "job": job})["text"] == ""

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.progress imp
         (lambda now: now, 0),
         (lambda now: now / 50, 10),
         (lambda now: min(30, now), 40),
-        (lambda now: now % 50, 0),  # new processes
+        (lambda now: now % 50, 59),  # the same work again and again
         (lambda _now: None, 10),
     ],
 )

@@ -83,6 +83,13 @@ def test_grow_and_shrink(clusters: Clusters, version: str) -> None:
     assert "only voter" in last["msg"]
 
 
+def test_a_member_that_never_connected_is_silent(clusters: Clusters) -> None:
+    """The leader's metrics do not name it, nor a dead member after the leader has restarted."""
+    cluster = clusters("3.6.16").bootstrap(1)
+    added = run("member", *cluster.endpoints, peer_urls=[cluster.add_server("n2").peer_url], state="learner")
+    assert cluster.client().silent_peers() == (added["member"]["id"],)
+
+
 @pytest.mark.parametrize("version", VERSIONS)
 def test_replace_a_dead_leader(clusters: Clusters, version: str) -> None:
     cluster = clusters(version).bootstrap(3)

@@ -29,7 +29,7 @@ TRANSPORTS: dict[str, t.Callable[[str, Connection], Transport]] = {
 
 _OK = 200
 _SERVER_ID = re.compile(r'^etcd_server_id\{server_id="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
-_SILENT_PEER = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} 0$', re.MULTILINE)
+_ACTIVE_PEER = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
 _DB_SIZE = re.compile(r"^etcd_mvcc_db_total_size_in_bytes (\S+)$", re.MULTILINE)
 _QUOTA = re.compile(r"^etcd_server_quota_backend_bytes (\S+)$", re.MULTILINE)
 _COMPACTED = "has been compacted"
@@ -169,8 +169,17 @@ class Client:
         return match.group(1)
 
     def silent_peers(self, *, timeout: float | None = None) -> tuple[str, ...]:
-        """The IDs of the members to which this one has lost its connection, or never had one since it started."""
-        return tuple(_SILENT_PEER.findall(self.metrics(timeout=timeout)))
+        """Return the IDs of the members to which this server has no connection.
+
+        The metrics only name members that have been connected since the server started, so the member list is read too.
+        """
+        metrics = self.metrics(timeout=timeout)
+        own = _SERVER_ID.findall(metrics)
+        if not own:
+            raise not_etcd(self.endpoint, "/metrics")
+        reached = {*own, *_ACTIVE_PEER.findall(metrics)}
+        members = self.members(linearizable=False, timeout=timeout)
+        return tuple(member.id for member in members if member.id not in reached)
 
     def metrics(self, *, timeout: float | None = None) -> str:
         """The page with the server's metrics, for Prometheus. Needs no credentials."""

@@ -19,6 +19,7 @@ import contextlib
 import errno
 import os
 import shutil
+import signal
 import stat
 import tempfile
 import typing as t
@@ -318,8 +319,13 @@ class KeyDirectory:
 
     def _call(self, command: list[str]) -> str:
         code, out, err = self._run(command)
+        if code < 0:
+            raise ServiceError(
+                f"{command[0]} was ended by signal {-code} ({signal.strsignal(-code)}).",
+                remedy="Check that the host has free memory, and run again.",
+            )
         if code != 0:
-            raise ServiceError(f"{command[0]} failed: {(err or out).strip()}.")
+            raise ServiceError(f"{command[0]} failed: {(err or out).strip() or f'exit code {code}'}.")
         return out
 
     def _file(self, name: str) -> str:

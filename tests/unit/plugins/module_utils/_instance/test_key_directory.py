@@ -131,3 +131,28 @@ def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.Mon
         run,
         run_without,
     )
+
+
+def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
+    code = -9
+
+    def run(args: list[str], **_more: t.Any) -> tuple[int, str, str]:
+        if not code and ("-out" in args or "-N" in args):
+            Path(args[-1]).write_text("key")
+        return code, "" if code else "public key", ""
+
+    directory = KeyDirectory(str(tmp_path), Owner.current(), run)
+    with pytest.raises(ServiceError, match=r"was ended by signal 9 \(Killed\)"):
+        directory.create_keys(["peer"])
+
+    def with_memory() -> None:
+        nonlocal code
+        code = 0
+        directory.create_keys(["peer"])
+
+    tried(
+        "module_utils/_instance/key_directory.py",
+        "Check that the host has free memory, and run again.",
+        lambda: directory.create_keys(["peer"]),
+        with_memory,
+    )

@@ -249,6 +249,9 @@ class ObservedService:
     drop_ins: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
     keeper: t.Optional[Keeper] = None
     away: float = 0.0
+    queued: bool = False
+    queued_behind: t.Tuple[str, ...] = ()
+    error: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -355,6 +358,7 @@ class ObservedData:
     former_end: t.Tuple[int, ...] = (0, 0)
     unused: bool = False
     moves: t.Tuple[DataMove, ...] = ()
+    stuck_term: int = 0
 
     @property
     def ids(self) -> t.Tuple[str, ...]:
@@ -435,6 +439,7 @@ class ObservedBackup:
     foreign_units: t.Tuple[str, ...] = ()
     stored: float = 0.0
     not_stored: str = ""
+    problem: str = ""
     identity: Identity = dataclasses.field(default_factory=Identity)
 
 

@@ -192,8 +192,10 @@ options:
     default: 60
   start_timeout:
     description:
-      - Seconds to wait for a server that is not healthy and does nothing. While it receives or reads its data, there is
-        no limit. A server that keeps exiting fails earlier.
+      - Seconds to wait for a server that is not healthy and makes no progress with receiving or reading its data. A
+        server that keeps exiting fails earlier.
+      - Also the seconds to wait for jobs of systemd that delay the start. A start that is still queued then is not
+        cancelled.
     type: float
     default: 120
   return_after:

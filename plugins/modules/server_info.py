@@ -288,6 +288,22 @@ server:
           type: float
           version_added: 1.1.0
           sample: 0.0
+        queued:
+          description: Whether systemd has a job that starts the service, and has not started the main process yet.
+          type: bool
+          version_added: 1.1.0
+          sample: false
+        queued_behind:
+          description: The units whose jobs the queued start waits for. Empty if it only waits for its own commands.
+          type: list
+          elements: str
+          version_added: 1.1.0
+          sample: [network-online.target, systemd-networkd-wait-online.service]
+        error:
+          description: The fatal error with which the server has exited, if it is not running.
+          type: str
+          version_added: 1.1.0
+          sample: ""
         keeper:
           description:
             - What may start another server with the same data at any time, in a container that the collection has not
@@ -468,6 +484,13 @@ server:
           type: str
           version_added: 1.0.0
           sample: ""
+        stuck_term:
+          description:
+            - The raft term that the server has learned from other members, if it has stored no entry of that term and
+              has failed to join the cluster. Otherwise V(0).
+          type: int
+          version_added: 1.1.0
+          sample: 0
         last_term:
           description: The raft term of the last entry in the log. Only read together with C(last_index).
           type: int
@@ -653,6 +676,11 @@ server:
           description: Whether its last run has failed.
           type: bool
           sample: false
+        problem:
+          description: Why the snapshots on this host are unknown, such as a network share that does not answer.
+          type: str
+          version_added: 1.1.0
+          sample: ""
         foreign_units:
           description: Units that have the names of the timer's, and belong to another tool.
           type: list
@@ -1239,12 +1267,14 @@ from ..module_utils._instance.instance import (
 )
 from ..module_utils._instance.observe import BackupPlace, observe
 from ..module_utils._instance.performance import measure
+from ..module_utils._instance.unresponsive import require_responsive
 from ..module_utils._model import encode
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     params, run = module.params, module.run_command
     instance = instance_of(params)
+    require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
     servers = running_servers(instance.service, run) if params["any_service"] else []
     instance = instance_that_runs(instance, servers)
     connect = connector(instance, connection_of(params), run, transport=params["transport"])
@@ -1271,6 +1301,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             f"Process {observed.process.pid} belongs to another user, so its program and settings cannot be read. "
             "Set become: true."
         )
+    if observed.backup is not None and observed.backup.problem:
+        warnings.append(f"The backups on {observed.system.hostname} are unknown: {observed.backup.problem}")
     missing = False
     if params["python_requirements"] is not None:
         from ..module_utils._client.grpc import is_installed  # few hosts need to compile it

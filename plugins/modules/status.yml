@@ -117,6 +117,11 @@ RETURN:
         type: list
         elements: str
         sample: []
+      backups_unknown:
+        description: Hosts whose backup directory does not answer, each with the reason.
+        type: list
+        elements: str
+        sample: []
       backup_failed:
         description: Hosts whose last scheduled snapshot failed.
         type: list

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -413,3 +414,45 @@ def test_runner_and_umask_do_not_matter(site: Site) -> None:
     finally:
         os.umask(before)
     assert oct(site.file("n1", "etcdctl.env").stat().st_mode & 0o777) == "0o644"
+
+
+@pytest.mark.skipif("SOAK" not in os.environ, reason="etcd takes 7 s to report that it cannot join")
+@pytest.mark.parametrize("version", ["3.5.35", NEW, "3.7.3"])
+def test_a_member_with_writes_that_the_cluster_has_lost(site: Site, version: str) -> None:
+    """Only n1 and n2 store some writes. Then n1 goes back to an older disk, and forms a quorum with n3."""
+
+    def kill(name: str) -> None:
+        os.kill(site.pid(name), signal.SIGKILL)
+        site.service(name).stop()
+
+    def write(count: int) -> None:
+        with contextlib.closing(connect(site.client_urls["n1"], Connection())) as client:
+            eventually(lambda: client.healthy()[0], why="there is no quorum")
+            for number in range(count):
+                client.put(b"key%d" % number, b"value")
+
+    site.version = version
+    site.bootstrap()
+    assert site.server("n3", state="stopped").ok
+    shutil.copytree(site.file("n1", "data"), site.directory / "image")
+    write(20)
+    kill("n1")
+    kill("n2")
+    shutil.rmtree(site.file("n1", "data"))
+    (site.directory / "image").rename(site.file("n1", "data"))
+    start: dict[str, t.Any] = {"action": "start", "wait_for_quorum": False}
+    for phase in ("start", "wait"):
+        for name in ("n1", "n3"):
+            assert site.server(name, phase=phase, **start).ok
+    write(30)
+
+    failure = site.server("n2", start_timeout=12, **start).failure
+    assert "THE CLUSTER HAS LOST ACKNOWLEDGED WRITES" in failure["msg"]
+    assert "Keep a copy" in failure["remedy"]
+    assert not site.pid("n2")
+    options = site.options("n2")
+    instance = {name: options[name] for name in ("deployment", "procfile_dir", "service", "config_dir", "data_dir")}
+    observed = ModuleProcess("server_info", instance).wait().result["server"]
+    leader = site.check_endpoints()["n1"].status
+    assert leader is not None
+    assert observed["data"]["stuck_term"] == leader.raft_term

@@ -35,11 +35,12 @@ from .._model import (
     ObservedPath,
     ObservedProcess,
     ObservedRelease,
+    ObservedService,
     RunCommand,
     version_of,
 )
 from .._snapshot.files import is_whole
-from .._snapshot.stored_note import note_of, stored
+from .._snapshot.stored_note import Stored, note_of, stored
 from .._version import Version
 from . import containers as _containers
 from . import datadir as _datadir
@@ -50,6 +51,7 @@ from . import performance as _performance
 from . import policy as _policy
 from . import process as _process
 from . import system as _system
+from .catching_up import failed_to_publish, stuck_term
 from .certificates import Reader, observed_certificates
 from .datadir import damage
 from .environment import variable_of
@@ -60,10 +62,12 @@ from .mounts import is_below, missing_mounts
 from .owner import Owner
 from .relocation import Places, interrupted_origin, moved_by_hand, planned
 from .schedule import Schedule
+from .server_log import fatal_error
 from .service import Service
 from .startup_files import outdated
 from .systemd import SystemdService
 from .unit import is_stateless_unit
+from .unresponsive import Unresponsive, read_in_child
 from .unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
 
 _FENCE_TIMEOUT_SECONDS = 2.0
@@ -83,6 +87,14 @@ class BackupPlace(t.NamedTuple):
     digest: str
     verifies: bool
     moment: float | None = None
+
+
+class _Backups(t.NamedTuple):
+    """The content of the backup directory. ``problem`` is why the content is unknown."""
+
+    kept: tuple[ObservedBackup, ...] = ()
+    note: Stored = Stored()
+    problem: str = ""
 
 
 def observe(
@@ -142,7 +154,7 @@ def observe(
         desired=Places.of(instance.data_dir, wal_dir) if wal_dir else None,
     )
     if unhealthy and data.initialised:
-        data = dataclasses.replace(data, damage=_reported_damage(service, data.wal_path))
+        state, data = _with_logged_causes(service, state, data)
     if process is None and data.initialised:
         free = min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
         database = os.path.join(data.path, "member", "snap", "db")
@@ -166,7 +178,7 @@ def observe(
     policy = _policy.observe([f"{path}/etcd" for path in programs], instance.data_dir, wal_dir if engine else "")
     if policy is not None and policy.beside_log and engine is not None and not engine.relabels():
         policy = dataclasses.replace(policy, beside_log=())
-    kept = _kept_backups(backup, data.ids) if backup else []
+    backups = _read_backups(instance, backup, data.ids) if backup else _Backups()
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(),
@@ -185,8 +197,8 @@ def observe(
             [uses, {**uses, **_variables(tls_files or {})}], instance.config_dir, on_host, owner
         ),
         clock=time.time(),
-        backup=_observe_backup(instance, run, backup, kept) if backup else None,
-        other_backups=tuple(kept[1:]),
+        backup=_observe_backup(instance, run, backup, backups) if backup else None,
+        other_backups=backups.kept[1:],
         firewall=_firewall.observe(ports) if ports else None,
         policy=policy,
         fence=_observe_fence(instance, files, data, process, run),
@@ -240,19 +252,29 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
     return tuple(names[:_MAX_WAL_NEIGHBOURS])
 
 
+def _read_backups(instance: Instance, wanted: BackupPlace, own_ids: t.Sequence[str]) -> _Backups:
+    """Read the backup directory, which may be on a network share that does not answer."""
+    note = note_of(wanted.directory, wanted.cluster, instance.config_dir)
+    try:
+        return read_in_child(wanted.directory, lambda: _Backups(tuple(_kept_backups(wanted, own_ids)), stored(note)))
+    except Unresponsive as error:
+        return _Backups(problem=str(error))
+
+
 def _observe_backup(
-    instance: Instance, run: RunCommand, wanted: BackupPlace, kept: t.Sequence[ObservedBackup]
+    instance: Instance, run: RunCommand, wanted: BackupPlace, backups: _Backups
 ) -> ObservedBackup | None:
     """The first of these backups, and the timer; ``None`` if there is neither."""
     schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
-    if not kept and not schedule.exists and not foreign_units:
+    kept, note, problem = backups
+    if not kept and not problem and not schedule.exists and not foreign_units:
         return None
-    note = stored(note_of(wanted.directory, wanted.cluster, instance.config_dir))
     return dataclasses.replace(
         kept[0] if kept else ObservedBackup(),
         stored=note.time,
         not_stored=note.problem,
+        problem=problem,
         scheduled=schedule.exists,
         current=schedule.exists and schedule.digest() == wanted.digest,
         failed=schedule.exists and schedule.has_failed(),
@@ -481,10 +503,16 @@ def _observe_data(
     return data
 
 
-def _reported_damage(service: Service, wal_path: str) -> str:
-    """What the server has reported since the data was last put there: etcd creates a file whenever it starts."""
-    changed = changed_at(wal_path)
-    return damage(service.log(since=changed - _LOG_MARGIN, lines=_LOG_LINES)) if changed else ""
+def _with_logged_causes(
+    service: Service, state: ObservedService, data: ObservedData
+) -> tuple[ObservedService, ObservedData]:
+    """Add why a server is not healthy, from its log since the WAL directory changed, as it does at every start."""
+    changed = changed_at(data.wal_path)
+    log = service.log(since=changed - _LOG_MARGIN, lines=_LOG_LINES) if changed else ()
+    return (
+        dataclasses.replace(state, error="" if state.main_pid else fatal_error(log)),
+        dataclasses.replace(data, damage=damage(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0),
+    )
 
 
 # --- the server itself --------------------------------------------------------------------------------------------

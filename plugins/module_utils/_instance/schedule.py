@@ -29,6 +29,8 @@ from .._snapshot.files import Snapshot
 from .._snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 from .._trust import find_untrusted, reclaim_directory
 from .host_tool import HostTool, is_stable_interpreter, stable_interpreter_path
+from .jobs import blocking_units
+from .unresponsive import require_responsive
 
 CONFIG = "backup.json"
 # The files that the program had in released versions.
@@ -82,6 +84,7 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
     :raises Refused: another user can change the directory.
     """
     directory = _noted_in(files.get("config", ""))["directory"]
+    require_responsive([directory])
     if not directory or not verify_directory(directory, service_user):
         return []
     if not check_mode:
@@ -235,13 +238,13 @@ class Schedule:
                 write_whole(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
             self._systemctl("daemon-reload")
             if "log_service" in files:
-                self._systemctl("restart", self._log_unit)
+                self._restart(self._log_unit)
                 self._systemctl("enable", self._log_unit)
             for path in self._former:  # until then, the former units run them
                 remove_file(path)
             if self._tool.is_requested:
                 write_whole(self._started_checksum, self._installed_checksum(), 0o644)
-            self._systemctl("restart", f"{self._unit}.timer")
+            self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
 
@@ -265,8 +268,18 @@ class Schedule:
 
     def flush_log(self) -> None:
         """Archive the log up to now, which the service does when it ends."""
-        if os.path.exists(self._paths["log_service"]):
+        if not os.path.exists(self._paths["log_service"]):
+            return
+        if not blocking_units(self._log_unit, self._run):
             self._run(["systemctl", "try-restart", self._log_unit])
+        elif self._run(["systemctl", "is-active", self._log_unit])[0] == 0:
+            # The service is ordered after etcd, whose start job does not end without a quorum.
+            self._run(["systemctl", "stop", self._log_unit])
+            self._run(["systemctl", "start", "--no-block", self._log_unit])
+
+    def _restart(self, unit: str) -> None:
+        """Restart a unit, or only queue the restart if it is ordered after other jobs, which may never end."""
+        self._systemctl("restart", *(["--no-block"] if blocking_units(unit, self._run) else []), unit)
 
     def _stop_log(self) -> None:
         self._systemctl("disable", "--now", self._log_unit)

@@ -19,6 +19,7 @@ from .._files import read_text, written_at
 from .._model import ObservedProcess, ObservedService, RunCommand
 from . import containers as _containers
 from . import process as _process
+from .jobs import awaited_units, blocking_units, start_jobs
 from .reboot import away_until
 from .service import Service, write_text
 from .surroundings import STARTER
@@ -39,6 +40,7 @@ class SystemdService(Service):
         "ActiveState",
         "SubState",
         "MainPID",
+        "Job",
         "NRestarts",
         "UnitFileState",
         "NeedDaemonReload",
@@ -60,11 +62,15 @@ class SystemdService(Service):
         self._images: dict[int, str] = {}
 
     def observed(self) -> ObservedService:
-        """Takes one call of systemctl. Without a running systemd, only ``exists`` and ``defined`` are known."""
+        """Observe the unit with one call of systemctl, unless its start is queued.
+
+        Without a running systemd, only ``exists`` and ``defined`` are known.
+        """
         if not self._manager_runs:
             return ObservedService(name=self.name, exists=os.path.exists(self.path), defined=written_at(self.path))
         shown = self._show()
         main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
+        queued_behind = self._queued_behind(shown)
         engine = self._engine(main_pid)
         if engine is not None:
             # The container takes a while to start. It has certainly exited only while systemd waits to restart it.
@@ -82,7 +88,24 @@ class SystemdService(Service):
             defined=written_at(self.path),
             drop_ins=_drop_ins(shown.get("DropInPaths", "").split()),
             away=away_until(self.name, self._root),
+            queued=queued_behind is not None,
+            queued_behind=queued_behind or (),
         )
+
+    def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
+        """Return the units that a queued start waits for, or ``None`` if no start is queued."""
+        if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
+            return None
+        if shown.get("SubState") in ("condition", "start-pre"):
+            return ()
+        if shown.get("ActiveState") not in ("inactive", "failed") and shown.get("SubState") != "auto-restart-queued":
+            return None
+        jobs = start_jobs(self._run)
+        return awaited_units(jobs[self._unit].after, jobs) if self._unit in jobs else None
+
+    def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
+        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``."""
+        return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
 
     def observe(self, pid: int) -> ObservedProcess | None:
         """Observe a main process from ``observed``. The executable of a container is ``IMAGE_ID/etcd``.

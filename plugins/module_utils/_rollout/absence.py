@@ -16,6 +16,7 @@ from .._errors import Refused, ServerFailed
 from .._instance.files import BOOTSTRAP
 from .._instance.reboot import boot_id, set_away
 from .._model import ObservedData, fill
+from .._waiting import Waiting
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
@@ -104,7 +105,7 @@ class Absence:
             return self._result
         if not data.initialised and self._has_formed():
             raise self._loss(data, "" if service.away else " since the reboot")
-        if not service.main_pid and service.state in ("inactive", "failed"):
+        if not service.main_pid and not service.queued and service.state in ("inactive", "failed"):
             self._result.actions.append(f"start {service.name}")
             if not self._check_mode:
                 context.service.start()
@@ -131,10 +132,10 @@ class Absence:
     def _data(self) -> ObservedData:
         """The data. While the machine boots, that of a member may not be mounted yet."""
         context, request = self._context, self._request
-        deadline = context.clock.monotonic() + request.start_timeout
+        waiting = Waiting("the mount of the data", context.clock.monotonic(), request.start_timeout)
         while True:
             data = context.data(request.data_dir, request.wal_dir)
-            if data.initialised or not self._has_formed() or context.clock.monotonic() >= deadline:
+            if data.initialised or not self._has_formed() or waiting.is_over(context.clock.monotonic()):
                 return data
             # A shell returns an exit code if there is no systemd, instead of an exception.
             if context.run(["/bin/sh", "-c", "systemctl is-system-running"])[1].strip() not in _BOOTS:

@@ -13,13 +13,13 @@ import typing as t
 from .._client.client import Client
 from .._client.transport import local_url
 from .._errors import ClientError, InvalidInput, Rejected
+from .._instance.catching_up import Usage, usage_of
 from .._instance.files import Files
 from .._instance.owner import Owner
 from .._instance.performance import untrusted
 from .._instance.service import Service
 from .._instance.startup_files import OnHost
 from .._model import Change, Clock, Listener, Member, ObservedData, ObservedEndpoint, ObservedProcess, RunCommand, fill
-from .._snapshot.progress import work_of_server
 
 if t.TYPE_CHECKING:
     from .._cluster.lock import Lock
@@ -51,9 +51,10 @@ class ClusterAccess:
 class Context(ClusterAccess):
     """Everything that an update reads or changes, replaceable by tests.
 
-    ``observe`` and ``work_of`` take a PID; ``data`` takes the data directory and the WAL's, if that is separate;
+    ``observe`` and ``usage_of`` take a PID; ``data`` takes the data directory and the WAL's, if that is separate;
     ``move_aside`` returns the directory's new path; ``listeners`` returns all listeners of the machine; ``untrusted``
-    returns which members a server with other settings could not connect to, and why.
+    returns which members a server with other settings could not connect to, and why; ``blocking_units`` returns the
+    units whose systemd jobs would delay a start with the given unit file.
     """
 
     service: Service
@@ -67,7 +68,8 @@ class Context(ClusterAccess):
     listeners: t.Callable[[], tuple[Listener, ...]]
     keepers: Keepers
     untrusted: t.Callable[[t.Iterable[Member], t.Mapping[str, str], OnHost], dict[str, str]] = untrusted
-    work_of: t.Callable[[int], float] = work_of_server
+    usage_of: t.Callable[[int], Usage] = usage_of
+    blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
 
 
 @dataclasses.dataclass(frozen=True)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import time
 import typing as t
@@ -13,7 +14,7 @@ import typing as t
 from .._client.cluster import check_endpoints
 from .._client.transport import Connection
 from .._cluster.lock import Lock
-from .._errors import ServerFailed
+from .._errors import DataError, ServerFailed
 from .._instance import datadir, process
 from .._instance.containers import Programs
 from .._instance.environment import text_of
@@ -29,6 +30,7 @@ from .._instance.instance import (
     service_of,
 )
 from .._instance.keepers import Keepers
+from .._instance.systemd import SystemdService
 from .._model import RunCommand
 from .context import Context, UpdateResult
 from .relay import reachable
@@ -56,6 +58,7 @@ def build_context(
         reachable=reachable,
         listeners=process.listeners,
         keepers=Keepers(service, run),
+        blocking_units=service.blocking_units if isinstance(service, SystemdService) else lambda _unit: (),
         programs=Programs(engine_of(instance, run), run),
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )
@@ -66,17 +69,27 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
     longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
     reason, run = options.get("reason"), options.get("run")
     with context.files.locked(longest_update_seconds, make=options["state"] == "started"):
+        names_settings = not _is_adoption(context)
         try:
             result = change()
         except ServerFailed as failure:
             outcome = "failed, and was rolled back" if failure.details.get("rolled_back") else "failed"
             keys = [changed["key"] for changed in failure.details.get("changes", ())]
-            _record(context, reason or "update", keys, outcome, run=run)
+            _record(context, reason or "update", keys if names_settings else (), outcome, run=run)
             raise
         # The phase that only waits belongs to a change that is already recorded.
         if result.changed and not context.files.dry and options.get("phase") != "wait":
-            _record(context, reason or ", ".join(result.actions), [changed.key for changed in result.changes], run=run)
+            keys = [changed.key for changed in result.changes]
+            _record(context, reason or ", ".join(result.actions), keys if names_settings else (), run=run)
         return result
+
+
+def _is_adoption(context: Context) -> bool:
+    """Return whether another tool has configured the server. Its variables then differ even where no setting does."""
+    with contextlib.suppress(DataError):  # the change itself reports files that cannot be read
+        previous = context.files.previous()
+        return previous.unmanaged if previous is not None else not context.files.is_managed()
+    return False
 
 
 def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:

@@ -21,7 +21,18 @@ from .._table import variable_option
 from .._version import Version
 from .context import CHECK_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
-from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
+from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, logged_since
+
+
+def _awaited_condition(log: t.Sequence[str]) -> str:
+    """Return the condition under which a server that keeps exiting will start without help, or an empty string.
+
+    The service manager restarts such a server until then, and stopping the service would end those attempts.
+    """
+    text = "\n".join(log)
+    if is_full(text):
+        return "there is room"
+    return "the host has its address" if "bind: cannot assign requested address" in text else ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,7 +61,7 @@ class Rollback:
                     self._run_previous(previous)
             return error
         if not runs:
-            return self.fail(NotHealthy(error.message.rstrip("."), alive=False))
+            return self.fail(NotHealthy(error.message.rstrip("."), alive=False), remedy=error.remedy)
         try:
             context.files.roll_back()
             context.service.write_unit(previous.unit)
@@ -60,8 +71,13 @@ class Rollback:
             outcome = f"Restoring the previous files failed, too: {second.message}"
         return type(error)(f"{error.message} {outcome}", remedy=error.remedy, **error.details)
 
-    def fail(self, failure: NotHealthy) -> ServerFailed:
-        """Roll back an update whose server did not become healthy; return the error to raise."""
+    def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
+        """Roll back an update whose server did not become healthy; return the error to raise.
+
+        ``remedy`` is given if the cause is not in etcd's log.
+        """
+        if isinstance(failure, StartQueued):
+            return self._leave_queued(failure)
         context = self.context
         previous = context.files.previous()
         began = previous.began if previous is not None else context.clock.time() - self.request.start_timeout
@@ -70,16 +86,17 @@ class Rollback:
         obstacle = self._obstacle(previous) if previous is not None and not previous.blank and not unchanged else ""
         # Read before the server stops, whose shutdown messages explain nothing.
         log = logged_since(context, began) if failure.alive or unchanged else ()
-        # On a full disk, it is started again and again until there is room.
-        retries = unchanged and is_full("\n".join(log))
-        keeps_running = retries or (failure.alive and (unchanged or bool(obstacle)))
+        retries_until = _awaited_condition(log) if unchanged else ""
+        # A snapshot from the leader would sooner or later overwrite the data of a server that rejects its entries.
+        protects_data = isinstance(failure, RejectsLeader)
+        keeps_running = bool(retries_until) or (failure.alive and not protects_data and (unchanged or bool(obstacle)))
         rolled_back = False
         try:
             if not keeps_running:
                 context.service.stop()  # first: a looping unit would start in between
             log = log or logged_since(context, began)
             state = "left running" if keeps_running else "left stopped"
-            state = "left to start by itself once there is room" if retries else state
+            state = f"left to start by itself once {retries_until}" if retries_until else state
             if previous is None or unchanged:
                 context.files.drop_previous()
                 outcome = f"No previous configuration differs from this one; the server was {state}."
@@ -91,7 +108,17 @@ class Rollback:
                 outcome, rolled_back = self._roll_back(previous)
         except QuorumError as error:
             outcome = f"The rollback failed: {error}"
-        return self._error(failure, log, outcome, rolled_back=rolled_back)
+        remedy = remedy or self._remedy(failure, log, rolled_back=rolled_back)
+        return self._error(failure, log, outcome, remedy=remedy, rolled_back=rolled_back)
+
+    def _leave_queued(self, failure: StartQueued) -> ServerFailed:
+        """End an update whose configuration was not tried yet. The next run continues it, as after an interruption."""
+        previous = self.context.files.previous()
+        if previous is not None and self._is_written(previous):
+            self.context.files.drop_previous()
+        return self._error(
+            failure, (), "", remedy="Run again once it has started. `systemctl list-jobs` shows the queue."
+        )
 
     def _is_written(self, previous: _instance.PreviousFiles) -> bool:
         """Whether the files on disk are the previous ones."""
@@ -138,6 +165,8 @@ class Rollback:
         try:
             process, dummy = self.wait.until_healthy(expected, old=0)
         except NotHealthy as failure:
+            if isinstance(failure, RejectsLeader):
+                context.service.stop()
             return (
                 f"Rolled back, but the previous configuration is not healthy either: {failure.reason.rstrip('.')}.",
                 False,
@@ -152,10 +181,12 @@ class Rollback:
         else:
             self.context.service.restart()
 
-    def _error(self, failure: NotHealthy, log: tuple[str, ...], outcome: str, *, rolled_back: bool) -> ServerFailed:
+    def _error(
+        self, failure: NotHealthy, log: tuple[str, ...], outcome: str, *, remedy: str, rolled_back: bool = False
+    ) -> ServerFailed:
         return ServerFailed(
-            f"{failure.described(self.context.service.name, log)} {outcome}",
-            remedy=self._remedy(log, running=failure.alive and not rolled_back),
+            f"{failure.described(self.context.service.name, log)} {outcome}".rstrip(),
+            remedy=remedy,
             log=list(log),
             rolled_back=rolled_back,
             put_back=rolled_back,
@@ -164,12 +195,17 @@ class Rollback:
             changes=[dataclasses.asdict(change) for change in self.result.changes],
         )
 
-    def _remedy(self, log: t.Sequence[str], *, running: bool) -> str:
+    def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
         if self.request.failed_peers:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."
-        if running and not log:
-            return "If it does not answer at all, restart its service. Then run again."
         name = self.request.environment.get("ETCD_NAME", "")
+        if isinstance(failure, RejectsLeader) and not rolled_back:
+            return (
+                "Keep a copy of that directory before the server starts again. Then open its peer port, or replace the "
+                f"member with {variable_option('etcd_replace_members', [name])}."
+            )
+        if failure.alive and not rolled_back and not log:
+            return "If it does not answer at all, restart its service. Then run again."
         if damage(log) and name:
             return (
                 "The member's data is damaged or outdated. If the other members have a quorum, they have all of it: "

@@ -97,7 +97,7 @@ class ServerUpdate:
         :raises ServerFailed: the server did not become healthy; the message contains whether it was rolled back.
         """
         with self._context.lock:
-            host = self._observe()
+            host = self._observe_when_startable()
             if self._phase != "wait":
                 self._validate(host)
                 host = self._prepare(host)
@@ -113,6 +113,18 @@ class ServerUpdate:
             return self._result
 
     # --- 1: observe and compare ---
+
+    def _observe_when_startable(self) -> _HostState:
+        """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first."""
+        host = self._observe()
+        if self._phase == "wait" or self._check_mode:
+            return host
+        restarts = self._needs_restart(host)
+        if not host.service.queued and not (restarts and self._context.blocking_units(self._request.unit)):
+            return host
+        self._wait.until_startable(restarts=restarts)
+        self._result.before, self._result.after = {}, {}
+        return self._observe()
 
     def _observe(self) -> _HostState:
         context, request = self._context, self._request
@@ -343,7 +355,8 @@ class ServerUpdate:
         self._record(f"{'start' if down else 'restart'} {host.service.name}")
         if self._check_mode:
             return
-        if not down:
+        # The lock only guards stopping a server. Moving the data has stopped it, and a single member's lock with it.
+        if host.process is not None and self._context.observe(host.process.pid) is not None:
             self._gate.confirm()
         if host.keeper is not None:
             # The unit could not start beside it.

@@ -8,88 +8,46 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import glob
 import os
-import re
 import typing as t
 
 from .._client.client import Client
 from .._client.cluster import on_any
-from .._client.gateway import json_object
 from .._client.transport import local_url
 from .._cluster.lock import TTL
-from .._errors import ClientError, ForVoters, PermissionDenied, Unauthenticated
+from .._errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
 from .._instance import environment as _environment
-from .._instance.environment import SECRETS, flag_changes
-from .._model import Change, ObservedProcess, size_text
-from .._snapshot.progress import IDLE_SERVER, Progress
+from .._instance.catching_up import (
+    failed_to_publish,
+    received_size,
+    rejection_text,
+    rejects_leader,
+    stored_size,
+    stuck_term,
+    useful_work,
+)
+from .._instance.environment import flag_changes
+from .._instance.jobs import queued_text
+from .._instance.server_log import relevant_lines, summary
+from .._model import Change, ObservedProcess, ObservedService, size_text
+from .._snapshot.progress import IDLE_SERVER
+from .._waiting import Waiting
 from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest
-
-# --- Find in a server's log why it is not healthy ---
-#
-# Pure: lines in, lines out.
-
-MAX_LINES = 20  # lines in a result
-_READ_LINES = 200
-
-_STACK = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
-_SEVERE = ("error", "dpanic", "panic", "fatal")
-# of Go's runtime and of container engines
-_PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
-# causes, though etcd logs other errors that follow from them later
-_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
-# usage hints of container engines
-_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
-
-
-def logged_since(context: Context, moment: float) -> tuple[str, ...]:
-    """The relevant lines of the server's log since then (epoch)."""
-    return relevant_lines(context.service.log(since=moment, lines=_READ_LINES))
-
-
-def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
-    """The last lines without stack traces, at most ``MAX_LINES``; of a long log half are the last errors.
-
-    When it starts, etcd logs all of its variables. Lines with secrets are left out.
-    """
-    lines = [_STACK.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
-    if len(lines) <= MAX_LINES:
-        return tuple(lines)
-    severe = [number for number, line in enumerate(lines) if _is_severe(line)][-MAX_LINES // 2 :]
-    tail = range(len(lines) - (MAX_LINES - len(severe)), len(lines))
-    return tuple(lines[number] for number in sorted({*severe, *tail}))
-
-
-def summary(lines: t.Sequence[str]) -> str:
-    """The message of the last error, or else of the last warning with an error, or else the last line."""
-    causes = [line for line in lines if any(cause in str(_record(line).get("error")) for cause in _CAUSES)]
-    severe = [line for line in lines if _is_severe(line)]
-    # invalid settings are logged as warnings before etcd exits
-    errors = [line for line in lines if _record(line).get("error")]
-    others = [line for line in lines if line.strip() and not _HINT.match(line)]
-    for line in (causes or severe or errors or others)[-1:]:
-        record = _record(line)
-        parts = [str(record[key]) for key in ("msg", "error") if record.get(key)]
-        return (": ".join(parts) or line.strip()).rstrip(".")
-    return ""
-
-
-def _is_severe(line: str) -> bool:
-    level = str(_record(line).get("level", "")).lower()
-    return level in _SEVERE or line.lstrip().startswith(_PREFIXES)
-
-
-def _record(line: str) -> dict[str, t.Any]:
-    return json_object("".join(line.partition("{")[1:])) or {}
-
-
-# --- Wait until a server runs with its new configuration and is healthy, or has certainly failed ---
 
 PROBE = 0.25  # seconds for the first health check; the next ones get more, since distant members take longer
 FIRST_PAUSE, LAST_PAUSE = 0.05, 0.25
 NOOP_INTERVAL = 2.0  # seconds
 IDLE = 2.0  # seconds; systemd may report "inactive" until it carries out a start
 MAX_EXITS = 2
+QUEUE_PAUSE_SECONDS = 1.0
+_REJECTION_CHECK_SECONDS = 10.0
+_READ_LINES = 200
+_HEALTH = "the server to become healthy"
+
+
+def logged_since(context: Context, moment: float) -> tuple[str, ...]:
+    """The relevant lines of the server's log since then (epoch)."""
+    return relevant_lines(context.service.log(since=moment, lines=_READ_LINES))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -131,6 +89,20 @@ class NotHealthy(Exception):
         return f"{text} etcd logged: {logged}." if logged else text
 
 
+class StartQueued(NotHealthy):
+    """systemd has not tried to start the server yet. Stopping the service would cancel that start."""
+
+    def __init__(self, awaited: str, seconds: float) -> None:
+        super().__init__(f"systemd has been waiting for {awaited} for {seconds:.0f} s", alive=False)
+
+    def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - nothing was logged yet
+        return f"{service} has not started yet: {self.reason}. The start stays queued."
+
+
+class RejectsLeader(NotHealthy):
+    """The server runs, but cannot catch up with the leader. Its data may have writes that the cluster has lost."""
+
+
 class StillWaiting(Exception):
     """The server runs, but is not healthy yet. The text is how far it is, empty if nothing moves."""
 
@@ -151,17 +123,17 @@ class Wait:
 
         ``old`` is the PID of the process that ends first, or 0.
 
-        Before it answers, etcd receives and reads all keys. The timeout is for a server that does nothing meanwhile.
+        Before it answers, etcd receives and reads all keys. The timeout is for a server that makes no progress with
+        that. The time in systemd's queue has a timeout of its own.
 
         :raises NotHealthy: it failed or timed out, or it cannot become healthy because ``failed_peers`` failed.
         :raises StillWaiting: after ``return_after`` seconds, unless that is 0.
         """
         clock = self.context.clock
-        began = clock.monotonic()
-        progress = Progress(began, self.request.start_timeout, IDLE_SERVER)
-        watch = _Watch(self.context, old=old)
+        began = last_noop = clock.monotonic()
+        waiting = self._waiting_for(_HEALTH)
+        watch, rejection = _Watch(self.context, old=old), _Rejection(self)
         pause, pid, reason = FIRST_PAUSE, 0, "it did not start"
-        last_noop = clock.monotonic()
         timeout = PROBE
         self.servers.forget(local_url(expected.environment))
         while True:
@@ -177,32 +149,79 @@ class Wait:
                 else:
                     asked = clock.monotonic()
                     done, answer = self._probe(expected, local_url(process.environment), timeout)
-                    if clock.monotonic() - asked >= timeout:  # no answer at all
-                        work = self.context.work_of(process.pid)
+                    is_silent = clock.monotonic() - asked >= timeout
                     timeout = min(timeout * 2, CHECK_TIMEOUT)
                     # it may have exited right after it answered
                     if done and self.context.observe(process.pid) is not None:
                         return process, answer
                     reason = "it exited again" if done else answer
+                    if not rejection.check(process) and is_silent:
+                        work = self._useful_work(process.pid)
             if watch.failed:
                 raise NotHealthy(watch.failed, alive=False, since=watch.since)
-            if self.request.failed_peers:
-                names = ", ".join(self.request.failed_peers)
-                raise NotHealthy(f"there is no quorum without {names}, which failed", alive=process is not None)
+            if process is not None and process.pid != pid:
+                waiting = self._waiting_for(_HEALTH)  # the time before the process started does not count against it
+            waiting = waiting.with_work(clock.monotonic(), work)
+            if self.request.failed_peers or waiting.is_over(clock.monotonic()):
+                raise self._failure(waiting, watch, process, reason, rejection.term)
             if return_after and process is not None and clock.monotonic() - began >= return_after:
-                raise StillWaiting(self._how_far() if progress.moved > began else "")
-            if progress.stalled(clock.monotonic(), work):
-                limit = f"{self.request.start_timeout:g} s"
-                raise NotHealthy(f"not healthy within {limit}: {reason}", alive=process is not None, since=watch.since)
+                raise StillWaiting(self._how_far() if waiting.progressed is not None and not rejection.term else "")
             clock.sleep(pause)
             # check often while the old process ends and when the new one has just started
             pid, previous_pid = process.pid if process is not None else 0, pid
-            pause = FIRST_PAUSE if watch.stopping or pid != previous_pid else min(pause * 1.5, LAST_PAUSE)
+            longest = QUEUE_PAUSE_SECONDS if watch.queued_behind else LAST_PAUSE
+            pause = FIRST_PAUSE if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
+
+    def until_startable(self, *, restarts: bool) -> None:
+        """Wait until systemd has run a start that is already queued, or until a restart would not be queued.
+
+        :raises Refused: systemd is still waiting after ``start_timeout``. Its jobs were not touched.
+        """
+        context, name = self.context, self.context.service.name
+        waiting = self._waiting_for("systemd")
+        while True:
+            service = context.service.observed()
+            units = context.blocking_units(self.request.unit) if restarts else service.queued_behind
+            if not units and not service.queued:
+                return
+            if waiting.is_over(context.clock.monotonic()):
+                break
+            context.clock.sleep(QUEUE_PAUSE_SECONDS)
+        if restarts:
+            text = f"{name} was not restarted: systemd would not start it again before {queued_text(units)}."
+        else:
+            text = StartQueued(queued_text(units), waiting.limit_seconds).described(name, ())
+        raise Refused(
+            f"{text} Nothing was changed.",
+            remedy="Run again once that has finished. `systemctl list-jobs` shows the queue.",
+            temporary=True,
+        )
+
+    def _waiting_for(self, awaited: str) -> Waiting:
+        return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER)
+
+    def _failure(
+        self, waiting: Waiting, watch: _Watch, process: ObservedProcess | None, reason: str, rejected_term: int
+    ) -> NotHealthy:
+        """Return the error for a wait that is over."""
+        if watch.queued_behind is not None:
+            return StartQueued(queued_text(watch.queued_behind), self.context.clock.monotonic() - waiting.since)
+        alive = process is not None
+        if self.request.failed_peers:
+            names = ", ".join(self.request.failed_peers)
+            return NotHealthy(f"there is no quorum without {names}, which failed", alive=alive)
+        if alive and rejected_term:
+            return RejectsLeader(rejection_text(rejected_term, self.request.data_dir), alive=True, since=watch.since)
+        return NotHealthy(f"not healthy within {waiting.limit_seconds:g} s: {reason}", alive=alive, since=watch.since)
+
+    def _useful_work(self, pid: int) -> float:
+        data_dir = self.request.data_dir
+        stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
+        return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
 
     def _how_far(self) -> str:
         """A new member receives all data as one file. Every server reads its data when it starts."""
-        name, snap = self.request.environment.get("ETCD_NAME", ""), os.path.join(self.request.data_dir, "member/snap")
-        received = sum(map(os.path.getsize, glob.glob(os.path.join(glob.escape(snap), "tmp*"))))
+        name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
             return f"{name} reads its data"
         peers = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT)
@@ -259,10 +278,32 @@ class Wait:
             return ""
 
 
+class _Rejection:
+    """Checks now and then whether the server rejects the leader's entries. ``term`` is the leader's if so, else 0."""
+
+    def __init__(self, wait: Wait) -> None:
+        self._wait = wait
+        self._interval_seconds = min(_REJECTION_CHECK_SECONDS, wait.request.start_timeout / 4)
+        self._checked = wait.context.clock.monotonic()
+        self.term = 0
+
+    def check(self, process: ObservedProcess) -> int:
+        """Update ``term`` if a check is due, and return it."""
+        context, request = self._wait.context, self._wait.request
+        if context.clock.monotonic() - self._checked >= self._interval_seconds:
+            log = context.service.log(since=process.started, lines=_READ_LINES)
+            term = stuck_term(context.data(request.data_dir, request.wal_dir)) if failed_to_publish(log) else 0
+            others = context.check_endpoints(self._wait.servers.known(request.peers), CHECK_TIMEOUT) if term else ()
+            self.term = term if rejects_leader(term, others) else 0
+            self._checked = context.clock.monotonic()
+        return self.term
+
+
 class _Watch:
     """Follows the service's main process to detect early that it keeps exiting.
 
     ``failed`` is the reason, once that is certain. ``old`` is the process that ends first, ``since`` when it ended.
+    ``queued_behind`` are the units that systemd waits for before it starts the service, ``None`` if no start is queued.
     """
 
     def __init__(self, context: Context, *, old: int) -> None:
@@ -276,6 +317,7 @@ class _Watch:
         self._idle_since: float | None = None
         self.failed = ""
         self.since = 0.0
+        self.queued_behind: tuple[str, ...] | None = None
 
     @property
     def stopping(self) -> bool:
@@ -293,6 +335,7 @@ class _Watch:
             return process
         observed = self._context.service.observed()
         self._count_restarts(observed.restarts)
+        self.queued_behind = observed.queued_behind if observed.queued else None
         if observed.main_pid and observed.main_pid != self._old:
             if self._pid and observed.main_pid != self._pid:
                 self._exited()
@@ -307,14 +350,22 @@ class _Watch:
         elif observed.state == "active" and self._again:
             # a container engine tries again, which may fail before there is a process
             self._between = self._again = False
-        if observed.state == "failed":
+        self._note_failure(observed, had_process=bool(had))
+        return None
+
+    def _note_failure(self, observed: ObservedService, *, had_process: bool) -> None:
+        """Set ``failed`` if a service without a main process will not get one."""
+        if observed.queued:
+            self._idle_since = None
+        elif observed.state == "failed":
             self.failed = "it failed, and the service manager no longer restarts it"
         elif observed.state == "inactive":
             moment = self._context.clock.monotonic()
             self._idle_since = moment if self._idle_since is None else self._idle_since
-            if had or self._exits or moment - self._idle_since >= IDLE:
-                self.failed = "it exited" if had or self._exits else "it did not stay up"
-        return None
+            if had_process or self._exits:
+                self.failed = "it exited"
+            elif moment - self._idle_since >= IDLE:
+                self.failed = "it did not stay up"
 
     def _count_restarts(self, restarts: int) -> None:
         """Notice that something fails which the unit runs before the server."""

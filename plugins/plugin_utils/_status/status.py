@@ -14,6 +14,8 @@ from ...module_utils._cluster.health import ServersView, row_of, view_of
 from ...module_utils._cluster.quorum import listed_members, quorum
 from ...module_utils._finding import Finding, ObservedPerformance
 from ...module_utils._identity import Identity, known_ids
+from ...module_utils._instance.catching_up import rejection_text, rejects_leader
+from ...module_utils._instance.jobs import queued_text
 from ...module_utils._model import Member, ObservedHost, Space, fill, size_text
 from .._desired.datacenters import STANDS_BY
 from .._desired.variables import cluster_id_of, ids_of
@@ -102,6 +104,7 @@ class ClusterStatus:
     this name. ``damaged`` are newer ones, and ``backup_failed`` the hosts whose last scheduled one failed, each with
     its unit in ``backup_units``. In the spans of time in ``moments``, any moment can be restored. ``stored`` is when
     something was last stored in the restic repository (epoch), and ``not_stored`` which hosts cannot, and why.
+    ``backups_unknown`` are the hosts whose backup directories do not answer, each with the reason.
     ``fullest`` is the database that is closest to its quota, and ``free`` what defragmenting it would give back.
     ``changes`` are the last ones, the newest first. ``reboots`` are the hosts whose machines need a reboot, and why.
     ``fencing`` describes the members that are fenced, and what keeps fencing from working.
@@ -121,6 +124,7 @@ class ClusterStatus:
     scheduled: bool = False
     stored: float = 0.0
     not_stored: tuple[str, ...] = ()
+    backups_unknown: tuple[str, ...] = ()
     fullest: Space | None = None
     free: int = 0
     findings: tuple[Finding, ...] = ()
@@ -273,6 +277,12 @@ def _status_of(
             applied = performance[host].after.series.get(APPLIED) if host in performance else None
             if row.lag is None and applied:  # with users, learners only tell by their metrics
                 row = dataclasses.replace(row, lag=max((view.leader_index or 0) - int(applied), 0))
+            data = observed[host].data
+            if rejects_leader(data.stuck_term, answers):
+                problem = (
+                    f"{row.problem.rstrip('.')}: {rejection_text(data.stuck_term, data.path)}. Keep that directory"
+                )
+                row = dataclasses.replace(row, problem=problem)
             rows.append(row)
         else:
             rows.append(_unobserved(member, names[host], host, absent[host]))
@@ -301,6 +311,7 @@ def _status_of(
         scheduled=any(backup.scheduled for backup in backups.values()),
         stored=max((backup.stored for backup in backups.values()), default=0.0),
         not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),
+        backups_unknown=tuple(f"{host}: {backup.problem}" for host, backup in backups.items() if backup.problem),
         fullest=fullest,
         free=free,
         findings=findings_of(name, servers),
@@ -391,8 +402,8 @@ def _row(host: str, name: str, observed: ObservedHost, member: Member | None, vi
     elif role == "proxy":
         problem = ""
     else:
-        stopped = "stopped for a reboot of its machine" if observed.service.away else "its server is not running"
-        problem = _hidden(observed) or ("" if member and not member.started else stopped)
+        is_unstarted = member is not None and not member.started and not observed.service.queued
+        problem = _hidden(observed) or ("" if is_unstarted else _why_down(observed))
         if data.free is not None and data.free < _SEGMENT:
             place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
             problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
@@ -414,6 +425,18 @@ def _row(host: str, name: str, observed: ObservedHost, member: Member | None, vi
         valid_until=expiry.timestamp() if expiry is not None else None,
         stands_by=settings.get(STANDS_BY, ""),
     )
+
+
+def _why_down(observed: ObservedHost) -> str:
+    """Explain why a server is not running, as far as its host shows."""
+    service = observed.service
+    if service.away:
+        return "stopped for a reboot of its machine"
+    if service.queued:
+        return f"its server has not started yet: systemd waits for {queued_text(service.queued_behind)}"
+    if observed.data.damage:
+        return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
+    return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:

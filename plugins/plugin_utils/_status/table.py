@@ -121,6 +121,7 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
         units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
         yield f"  THE LAST BACKUP FAILED on {where}: see journalctl {units} there"
     yield from (f"  NOT STORED IN THE REPOSITORY by {problem}" for problem in status.not_stored)
+    yield from (f"  BACKUPS UNKNOWN on {problem}" for problem in status.backups_unknown)
     if status.damaged:
         yield f"  DAMAGED BACKUPS: {', '.join(status.damaged)}: remove them"
     backup = status.backup
@@ -132,17 +133,23 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
         age = duration_text(max(now - backup.time, 0))
         count = f"{backup.count} kept{others}"
         yield f"  backup: {age} ago on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
-        never = "not known" if unseen else "never" if status.not_stored else "never (see etcd_backup_restic)"
+        never = "not known" if unseen or status.backups_unknown else _never_stored(status)
         age = f"{duration_text(max(now - status.stored, 0))} ago" if status.stored else never
         yield f"  stored in a repository outside the hosts: {age}"
         for since, until in reversed(status.moments):
             ago = duration_text(max(now - until, 0))
             yield f"  any moment can be restored from {moment_text(since)} until {ago} ago"
+    elif status.backups_unknown:
+        yield f"  backup: not known{others}"
     elif status.scheduled:
         yield f"  backup: none yet{others}"
     elif status.quorum:
         advice = "" if unseen else " (set etcd_backup_every, or run quorum.etcd.backup)"
         yield f"  backup: none{advice}{others}"
+
+
+def _never_stored(status: ClusterStatus) -> str:
+    return "never" if status.not_stored else "never (see etcd_backup_restic)"
 
 
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import os
 import typing as t
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._finding import ObservedPerformance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import unresponsive
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedHost,
@@ -125,3 +127,27 @@ def _all(contains: dict[str, t.Any]) -> t.Iterator[tuple[str, t.Any]]:
             yield from _all(entry["contains"])
         else:
             yield name, entry
+
+
+def test_a_backup_directory_that_does_not_answer_is_unknown(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Opening a named pipe blocks, as every request to a hung network share does."""
+    (tmp_path / "nas").mkdir()
+    os.mkfifo(tmp_path / "nas" / "etcd-m1.stored")
+    reported: list[str] = []
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, warning, **_options: reported.append(warning))
+    monkeypatch.setattr(unresponsive, "SILENCE_SECONDS", 0.5)
+    monkeypatch.setattr(server_info, "require_responsive", lambda _paths: None)  # could exceed the short limit
+    answer = call(capfd, **options(tmp_path), backup_dir=str(tmp_path / "nas"))
+    assert f"{tmp_path}/nas did not answer" in answer["server"]["backup"]["problem"]
+    assert f"{tmp_path}/nas did not answer" in str(reported)
+
+
+def test_a_data_directory_that_does_not_answer_fails_the_host(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    os.mkfifo(tmp_path / "pipe")
+    monkeypatch.setattr(unresponsive, "SILENCE_SECONDS", 0.5)
+    monkeypatch.setattr(os, "statvfs", lambda path: path.endswith("/data") and (tmp_path / "pipe").read_bytes())
+    assert f"{tmp_path}/m1/data did not answer" in call(capfd, **options(tmp_path))["msg"]

@@ -44,8 +44,15 @@ class Systemd:
         self.kill_at = 0
         self.calls: list[str] = []
         self.stopped: set[str] = set()
+        self.awaited: list[str] = []  # units with a job that all others are ordered after
 
     def __call__(self, args: list[str], **_more: t.Any) -> tuple[int, str, str]:
+        if args[1] == "list-jobs":
+            return 0, "".join(f"1 {unit} start running\n" for unit in self.awaited), ""
+        if args[1] == "show":
+            return 0, f"After={' '.join(self.awaited)}\n", ""
+        starts = args[1] in ("start", "restart", "try-restart")
+        assert not (starts and self.awaited and "--no-block" not in args), "systemctl would never return"
         if args[1] == "is-active":
             return 0, "\n".join("inactive" if unit in self.stopped else "active" for unit in args[2:]), ""
         if args[1] == "restart":
@@ -341,3 +348,14 @@ def test_what_somebody_has_stopped_is_started(tmp_path: Path, unit: str) -> None
     assert schedule.write(files, check_mode=False)
     assert not systemd.stopped
     assert schedule.digest()
+
+
+def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Path) -> None:
+    systemd = Systemd(tmp_path)
+    systemd.awaited = ["time-sync.target"]
+    (tmp_path / "etcd").mkdir()
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
+    schedule.write({**FILES, "log_service": UNIT}, check_mode=False)
+    assert systemd.calls.count("restart") == 2
+    schedule.flush_log()
+    assert systemd.calls[-2:] == ["stop", "start"]

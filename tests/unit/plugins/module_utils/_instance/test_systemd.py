@@ -399,3 +399,35 @@ def test_the_server_that_a_unit_has_started_by_others(
     monkeypatch.setattr(_process, "executable", lambda pid: f"/usr/bin/{programs[pid]}")
     monkeypatch.setattr(_process, "in_container", lambda _pid: False)
     assert unit(root, shown).observed().main_pid == main_pid
+
+
+@pytest.mark.parametrize(
+    ("shown", "job", "behind"),
+    [
+        ("ActiveState=inactive\nSubState=dead\nJob=7", "start", ("network-online.target", "wait-online.service")),
+        ("ActiveState=failed\nSubState=failed\nJob=7", "start", ("network-online.target", "wait-online.service")),
+        ("ActiveState=activating\nSubState=start-pre\nJob=7", "start", ()),
+        ("ActiveState=activating\nSubState=start\nMainPID=712\nJob=7", "start", None),
+        ("ActiveState=activating\nSubState=auto-restart\nJob=7", "start", None),
+        ("ActiveState=inactive\nSubState=dead\nJob=7", "stop", None),
+        ("ActiveState=inactive\nSubState=dead\nJob=", "start", None),
+    ],
+)
+def test_a_queued_start_names_what_it_waits_for(
+    root: Path, shown: str, job: str, behind: tuple[str, ...] | None
+) -> None:
+    jobs = (
+        f"7 etcd.service {job} waiting\n8 network-online.target start waiting\n9 wait-online.service start running\n"
+        "10 unrelated.service start running\n11 time-sync.target start waiting\n"
+    )
+    after = {"etcd.service": "basic.target network-online.target", "network-online.target": "wait-online.service"}
+
+    def run(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+        if "--" in args:
+            return 0, "\n".join(f"After={after.get(name, '')}\n" for name in args[args.index("--") + 1 :]), ""
+        return 0, jobs if args[1] == "list-jobs" else shown, ""
+
+    observed = unit(root, run).observed()
+    assert (observed.queued, observed.queued_behind) == (behind is not None, behind or ())
+    assert "time-sync.target" not in unit(root, run).blocking_units("")
+    assert "time-sync.target" in unit(root, run).blocking_units("[Unit]\nAfter=time-sync.target\n")

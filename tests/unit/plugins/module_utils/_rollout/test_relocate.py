@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import shutil
 import typing as t
@@ -18,11 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance import reloc
 from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper, ObservedData
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Handover
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     THEIRS,
     Etcd,
     FakeKeepers,
+    FakeLock,
     Host,
     Killed,
     check,
@@ -88,6 +91,14 @@ def test_the_log_moves_and_comes_back(member: Member) -> None:
     assert not (member.root / "data" / "member" / "wal").exists()
     update(member, moved(member, "data"))
     assert member.starts == 3
+
+
+def test_a_server_starts_although_the_lock_has_expired_while_its_data_moved(member: Member) -> None:
+    """The lock of a single member is in the server that was stopped."""
+    lock = FakeLock()
+    lock.renew = lambda: setattr(lock, "held", lock.held and member.process is not None)  # type: ignore[method-assign]
+    ServerUpdate(dataclasses.replace(member.context(), lock=t.cast("t.Any", lock)), moved(member, "ssd")).run()
+    assert running(member).environment["ETCD_DATA_DIR"] == f"{member.root}/ssd"
 
 
 def step_at_files(member: Member, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -185,6 +185,15 @@ def test_a_server_on_a_full_disk_starts_by_itself_once_there_is_room(formed: Hos
     assert "stop" not in formed.calls
 
 
+def test_a_server_starts_by_itself_once_the_network_has_its_address(formed: Host) -> None:
+    formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
+    formed.process = None
+    formed.log_lines = ('{"level":"fatal","error":"listen tcp 192.0.2.1:2380: bind: cannot assign requested address"}',)
+    with pytest.raises(ServerFailed, match="left to start by itself once the host has its address"):
+        update(formed, request_for(formed, action="start", settings={"ETCD_BEHAVE": "exit"}))
+    assert "stop" not in formed.calls
+
+
 def test_unhealthy_server_without_changes_is_left_running(formed: Host) -> None:
     running(formed).environment["ETCD_BEHAVE"] = "sick"
     with pytest.raises(ServerFailed, match="was left running"):

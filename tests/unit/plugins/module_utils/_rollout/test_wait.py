@@ -12,6 +12,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.catching_up import Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedProcess, ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import wait
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
@@ -74,7 +75,11 @@ def test_a_server_that_reads_its_data_has_no_limit(formed: Host, monkeypatch: py
     snap = formed.root / "data" / "member" / "snap"
     snap.mkdir(parents=True)
     (snap / "tmp123").write_bytes(b"x" * 2048)
-    context = dataclasses.replace(formed.context(), work_of=lambda _pid: formed.clock.now / 5 if moves else 7.0)
+    with open(snap / "db", "wb") as database:
+        database.truncate(2**30)
+    context = dataclasses.replace(
+        formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5 if moves else 7.0, 0.0, 0)
+    )
     request = request_for(formed, settings={"ETCD_X": "1"}, return_after=30.0, wait_for_quorum=False)
     shown = ServerUpdate(context, request).run()
     assert (shown.waiting, shown.progress) == (True, "infra1 has received 2.0 KiB" if moves else "")
@@ -214,3 +219,74 @@ def test_failed_unit_ends_the_wait(formed: Host, monkeypatch: pytest.MonkeyPatch
     with pytest.raises(ServerFailed, match="the service manager no longer restarts it"):
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "end"}))
     assert formed.clock.now - begun < 5
+
+
+def stay_silent(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the server answer no health check, as etcd does until it has caught up."""
+
+    def healthy(self: Client, *, timeout: float = 1.5) -> tuple[bool, str]:
+        if self.id != ME:
+            return True, ""
+        host.clock.now += timeout
+        assert host.clock.now < 3000, "the wait does not end"
+        return False, "no answer"
+
+    monkeypatch.setattr(Client, "healthy", healthy)
+
+
+@pytest.mark.parametrize(
+    ("usage", "size"),
+    [
+        pytest.param(lambda now: Usage(now, 0.0, 0), 0, id="a loop"),
+        pytest.param(lambda now: Usage(0.0, 0.0, int(now * 1e6)), 0, id="a loop that writes"),
+        pytest.param(lambda now: Usage(now / 100, now, 0), 2**33, id="idle on a busy machine"),
+    ],
+)
+def test_fruitless_work_is_no_progress(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, usage: t.Callable[[float], Usage], size: int
+) -> None:
+    stay_silent(formed, monkeypatch)
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: size)
+    began = formed.clock.now
+    context = dataclasses.replace(formed.context(), usage_of=lambda _pid: usage(formed.clock.now - began))
+    with pytest.raises(ServerFailed, match="not healthy within 120 s: no answer"):
+        ServerUpdate(context, request_for(formed)).run()
+    assert formed.clock.now - began < 300
+
+
+@pytest.mark.parametrize("settings", [{}, {"ETCD_X": "1"}], ids=["unchanged", "changed"])
+def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, settings: dict[str, str]
+) -> None:
+    formed.process, formed.log_lines = None, ('{"level":"warn","msg":"failed to publish local member to cluster"}',)
+    status = Client.status
+    monkeypatch.setattr(Client, "status", lambda self, **_options: dataclasses.replace(status(self), raft_term=3))
+    monkeypatch.setattr(wait, "stored_size", lambda *_directories: 2**33)
+    monkeypatch.setattr(wait, "stuck_term", lambda _data: 3)
+
+    def attempt() -> None:
+        context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now, 0.0, 0))
+        ServerUpdate(context, request_for(formed, action="start", settings=settings, wait_for_quorum=False)).run()
+
+    with pytest.MonkeyPatch.context() as until_repaired:
+        stay_silent(formed, until_repaired)
+        with pytest.raises(ServerFailed, match=r"leader of term 3.* LOST ACKNOWLEDGED WRITES"):
+            attempt()
+        assert formed.process is None
+
+        def open_the_port() -> None:
+            until_repaired.undo()
+            attempt()
+
+        def replace() -> None:
+            formed.process, formed.data_state = None, "absent"
+            update(formed, first_start(formed))
+
+        tried(
+            "module_utils/_rollout/rollback.py",
+            "Keep a copy of that directory before the server starts again. Then open its peer port, or replace the "
+            "member with -e etcd_replace_members=infra1.",
+            attempt,
+            open_the_port,
+            replace,
+        )

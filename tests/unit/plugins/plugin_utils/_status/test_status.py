@@ -451,3 +451,33 @@ def test_machines_that_need_a_reboot() -> None:
     line = "  to reboot with quorum.etcd.reboot: etcd2 (a newer kernel is installed; updates need it: libc6)\n"
     assert line in shown
     assert "reboot" not in table(status_of({"etcd1": host(1)}))
+
+
+def text_with(third: ObservedHost) -> str:
+    """Return the table of a cluster with two healthy members and this third host."""
+    observed = {"h1": host(1), "h2": host(2), "h3": third}
+    return table(cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed}))
+
+
+@pytest.mark.parametrize(
+    ("service", "data", "reason"),
+    [
+        ({"queued": True, "queued_behind": ("time-sync.target",)}, {}, "systemd waits for time-sync.target"),
+        ({"error": "open peer.key: denied"}, {}, "not running (etcd logged: open peer.key: denied)"),
+        ({}, {"damage": "wal: crc mismatch"}, "its data is damaged or outdated (wal: crc mismatch)"),
+        ({}, {"stuck_term": 2}, "may have their only copy. Keep that directory"),
+        ({}, {"stuck_term": 1}, "etcd3: its server is not running\n"),
+    ],
+)
+def test_why_a_member_is_down(service: dict[str, t.Any], data: dict[str, t.Any], reason: str) -> None:
+    down = stopped(3)
+    down = dataclasses.replace(
+        down, service=dataclasses.replace(down.service, **service), data=dataclasses.replace(down.data, **data)
+    )
+    assert reason in text_with(down)
+
+
+def test_backups_on_a_share_that_does_not_answer_are_unknown() -> None:
+    text = text_with(dataclasses.replace(host(3), backup=ObservedBackup(problem="/mnt/nas did not answer.")))
+    assert "BACKUPS UNKNOWN on h3: /mnt/nas did not answer." in text
+    assert "backup: not known" in text

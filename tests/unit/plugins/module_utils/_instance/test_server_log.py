@@ -6,7 +6,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.wait import MAX_LINES, relevant_lines, summary
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.server_log import (
+    MAX_LINES,
+    fatal_error,
+    relevant_lines,
+    summary,
+)
 
 
 def test_a_long_log_keeps_its_severe_and_its_last_lines() -> None:
@@ -51,3 +56,10 @@ def test_secrets_are_left_out() -> None:
 )  # fmt: skip
 def test_summary(lines: list[str], text: str) -> None:
     assert summary(lines) == text
+
+
+def test_only_an_error_that_ends_the_server_is_fatal() -> None:
+    survived = '{"level":"error","msg":"failed to send","error":"EOF"}'
+    assert fatal_error([survived]) == ""
+    assert fatal_error(['{"level":"fatal","msg":"bad","error":"setting"}', survived]) == "bad: setting"
+    assert fatal_error(["panic: tocommit(3) is out of range", "goroutine 1"]) == "panic: tocommit(3) is out of range"

@@ -303,7 +303,7 @@ def stop(service: Service, *, check_mode: bool, for_good: bool = True) -> list[s
     :param for_good: what ran it before the collection must not start it again, either.
     """
     observed = service.observed()
-    if not observed.main_pid and observed.state in ("inactive", "failed"):
+    if not observed.main_pid and not observed.queued and observed.state in ("inactive", "failed"):
         return []
     if not check_mode:
         (service.stop if for_good else service.pause)()

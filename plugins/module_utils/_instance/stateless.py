@@ -23,6 +23,7 @@ from .._errors import InvalidInput, Refused, ServerFailed
 from .._files import changing, read_text, remove_file, write_whole
 from .._model import Clock
 from . import process as _process
+from .jobs import queued_text
 from .service import Service
 from .unit import DIGEST, is_stateless_unit
 
@@ -129,6 +130,7 @@ def run(
         world.service.restart()
         outcome.pid = _wait(world, digest, listen, timeout)
         if not outcome.pid:
+            _raise_if_queued(world.service)
             log = world.service.log(since=since)
             restore()
             result = _roll_back(world, served, listen, timeout)
@@ -141,6 +143,17 @@ def run(
             )
         _forget(world)
     return outcome
+
+
+def _raise_if_queued(service: Service) -> None:
+    """Fail without a rollback if systemd has not tried to start the service yet: a stop would cancel that start."""
+    observed = service.observed()
+    if observed.queued:
+        raise ServerFailed(
+            f"{service.name} has not started yet: systemd waits for {queued_text(observed.queued_behind)}. The start "
+            "stays queued.",
+            log=[],
+        )
 
 
 def remove(world: World) -> Outcome:

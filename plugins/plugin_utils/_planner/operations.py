@@ -65,7 +65,11 @@ class OperationsPlanner(PlannerBase):
         serving = self._serving()
         if not serving:
             self.refusals.refuse("no-healthy-member/backup", self.options.cluster)
-        step = Step(self._follower(serving), BACKUP, "is healthy and takes the snapshot")
+        writers = self._able_to_back_up()
+        if not writers:
+            hosts = ", ".join(desired.host for desired, _status in serving)
+            self.refusals.refuse("backup-directory-unresponsive", self.options.cluster, hosts=hosts)
+        step = Step(self._follower(writers), BACKUP, "is healthy and takes the snapshot")
         return self._build_plan(BACKUP, (Turn((step,), "the snapshot is compared with the members' data"),))
 
     def _serving(self) -> list[tuple[Desired, Status]]:
@@ -76,6 +80,11 @@ class OperationsPlanner(PlannerBase):
             if local is not None and local.healthy and local.status is not None and not local.status.is_learner:
                 serving.append((desired, local.status))
         return serving
+
+    def _able_to_back_up(self) -> list[tuple[Desired, Status]]:
+        """Return the healthy voters whose backup directory answers."""
+        hung = {host for host, observed in self.observed.items() if observed.backup and observed.backup.problem}
+        return [(desired, status) for desired, status in self._serving() if desired.host not in hung]
 
     def _follower(self, serving: t.Sequence[tuple[Desired, Status]], preferred: str = "") -> str:
         """The host of a healthy voter: the preferred one, or else one that does not lead, if there is any."""

@@ -118,7 +118,7 @@ class _Planner(QuorumPlanner, SidesPlanner):
             if version is not None
         }
         wanted = {Version.parse(desired.version)[:2] for desired in self.desired if desired.host not in self.proxies}
-        serving = self._serving()
+        serving = self._able_to_back_up()
         if not taken or not serving or len(wanted) > 1:
             return plan
         (minor,) = wanted

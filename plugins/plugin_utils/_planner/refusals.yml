@@ -66,6 +66,13 @@ Backups and restores:
     reason: the cluster has a quorum, so there is nothing to recover from the data of single members
     remedy: Run quorum.etcd.site. To go back to a snapshot, set etcd_restore to latest or to a file.
 
+  backup-directory-unresponsive:
+    page: |
+      The file system of `etcd_backup_dir` does not answer on any healthy member, as when the server of a network share
+      is down. Backups and upgrades need it. Other runs continue with a warning.
+    reason: the file system of etcd_backup_dir does not answer on {hosts}, so no snapshot can be written
+    remedy: Repair its server or disk, or set etcd_backup_dir to another directory.
+
   no-healthy-member:
     page: |
       A snapshot needs a healthy member. Run `quorum.etcd.site` first.

@@ -316,7 +316,7 @@ class QuorumPlanner(LostDataPlanner):
         observed = self.observed[desired.host]
         if desired.host in self.split_off or (member.is_learner and self._promotion_forgotten()):
             return True
-        unusable = observed.data.problem or observed.data.damage
+        unusable = observed.data.problem or observed.data.damage or observed.data.stuck_term
         if observed.data.initialised and observed.data.member_id == member.id and not unusable:
             self.notes.append(
                 f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; to "

@@ -184,7 +184,8 @@ class NoQuorumPlanner(PlannerBase):
                 continue  # a registry needs a new one
             observed = self.observed[desired.host]
             environment = observed.running if observed.process is not None else observed.files.bootstrap or {}
-            if observed.process is not None or observed.service.state not in ("inactive", "failed"):
+            is_starting = observed.service.queued or observed.service.state not in ("inactive", "failed")
+            if observed.process is not None or is_starting:
                 token = environment.get("ETCD_INITIAL_CLUSTER_TOKEN", "")
                 if token:
                     return token

@@ -313,3 +313,11 @@ def test_addresses_that_are_corrected() -> None:
 )
 def test_addresses_by_which_a_proxy_is_of_use(host: Host, flags: str) -> None:
     assert run(host.world(), UNIT.replace(" start", f" start {flags}"), LISTEN, timeout=5).pid
+
+
+def test_a_queued_start_is_not_cancelled(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    queued = dataclasses.replace(host.observed(), queued=True, queued_behind=("network-online.target",))
+    monkeypatch.setattr(host, "observed", lambda: queued)
+    with pytest.raises(ServerFailed, match=r"systemd waits for network-online.target"):
+        run(host.world(), UNIT, LISTEN, timeout=5)
+    assert "stop" not in host.did

@@ -42,3 +42,10 @@ def test_after_a_downgrade_each_member_needs_one(versions: tuple[str, ...]) -> N
     scene = mixed("3.6.16", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0")
     made = backed_up(scene, *versions).plan()
     assert order(made) == [f"etcd{number}" for number, version in enumerate(versions, start=1) if version == "3.7.3"]
+
+
+def test_a_host_whose_backup_directory_does_not_answer_takes_no_snapshot() -> None:
+    scene = Scene()
+    (usual,) = order(scene.plan(operation="backup"))
+    scene.change(int(usual[-1]), backup=ObservedBackup(problem="It did not answer."))
+    assert order(scene.plan(operation="backup")) != [usual]

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     DataMove,
     Keeper,
     Listener,
+    ObservedBackup,
     ObservedPath,
     ObservedPolicy,
     ObservedRelease,
@@ -404,6 +405,11 @@ CASES: dict[str, Case] = {
             "Run quorum.etcd.site to start the members": site_then(BACKUP),
             "quorum.etcd.restore with -e etcd_restore=survivors": again,
         },
+        {"operation": BACKUP},
+    ),
+    "backup-directory-unresponsive": Case(
+        lambda: shows(0, backup=ObservedBackup(problem="It did not answer."))(Scene()),
+        {"Repair its server or disk": shows(1, backup=None), "set etcd_backup_dir": shows(0, backup=None)},
         {"operation": BACKUP},
     ),
     "no-healthy-member/usage": Case(

@@ -154,3 +154,9 @@ def test_a_lagging_and_a_wiped_member_do_not_bootstrap() -> None:
     scene.change(2, "data", state="empty", member_id="", cluster_id="", last_index=None)
     # B's disk is gone, too: what A has is all there is, and nothing was ever written as far as anyone can know.
     assert scene.plan().kind == "resume"
+
+
+def test_a_queued_first_start_keeps_its_token() -> None:
+    """systemd may start the server at any moment, with the files that it has."""
+    scene = Scene(formed=False).change(1, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "first"})
+    assert scene.change(1, "service", queued=True).plan().notes == ("token first",)

@@ -17,7 +17,7 @@ import urllib.parse
 
 from .._address import shown
 from .._errors import ReleaseError
-from .._files import read_text, write_whole
+from .._files import move_whole, read_text, write_whole
 from .._instance.owner import make_public
 from .._model import RunCommand
 from .._version import Version
@@ -274,7 +274,7 @@ class SourceSearch:
                 copy = os.path.join(temporary, name)
                 shutil.copyfile(archive, copy)
                 os.chmod(copy, 0o644)
-                os.replace(copy, os.path.join(folder, name))
+                move_whole(copy, os.path.join(folder, name))
             sums = os.path.join(folder, SUMS)
             lines = [line for line in read_text(sums).splitlines() if not line.endswith(f" {name}")]
             write_whole(sums, "".join(f"{line}\n" for line in sorted([*lines, f"{checksum}  {name}"])), 0o644)

@@ -85,7 +85,9 @@ def write_gauges(
         with open_directory(directory) as descriptor:
             with create_entry(descriptor, f"{name}.new", 0o644) as stream:
                 stream.write("".join(lines).encode())
-            remove_metrics(config, subject)
+                stream.flush()
+                os.fsync(stream.fileno())  # or a power cut could leave an empty file, and no alert would fire
+            remove_metrics(config, subject, except_file=name)
             os.replace(f"{name}.new", name, src_dir_fd=descriptor, dst_dir_fd=descriptor)
     except OSError as error:
         if strict or not (isinstance(error, UnsafePathError) or error.errno in _INTERFERENCE):
@@ -93,8 +95,8 @@ def write_gauges(
         sys.stderr.write(f"The metrics cannot be written to {directory}: {error}.\n")
 
 
-def remove_metrics(config: Config, *subjects: str, except_of: str = "") -> None:
-    """Remove what an instance has written, unless it is of the cluster with the ID ``except_of``.
+def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_file: str = "") -> None:
+    """Remove what an instance has written, except a file by its name or the files of the cluster ID ``except_of``.
 
     Released versions had a file for each name of a cluster and a member, and no label but the name.
     """
@@ -105,7 +107,7 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "") -> None:
     with contextlib.suppress(UnsafePathError), open_directory(config["metrics"]) as directory:
         for name in os.listdir(directory):
             subject = next((subject for subject in subjects if name.startswith(f"etcd_{subject}_")), None)
-            if not subject or not name.endswith(".prom"):
+            if not subject or not name.endswith(".prom") or name == except_file:
                 continue
             try:
                 with open_entry(directory, name) as stream:

@@ -23,7 +23,7 @@ import typing as t
 
 from .._envfile import parse
 from .._errors import Refused
-from .._files import read_text
+from .._files import move_whole, read_text, sync
 from .._trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
 from .progress import PATIENCE, run
@@ -223,7 +223,7 @@ def copied_programs(image: str, config_dir: str) -> str:
     :raises SnapshotError: no container engine has the image, or it has no such programs.
     """
     directory = os.path.join(config_dir, "programs", re.sub(r"[^A-Za-z0-9.]+", "-", image)[:80])
-    if os.path.isdir(directory):
+    if os.path.isdir(directory) and not _has_empty_file(directory):
         with contextlib.suppress(OSError):  # whoever may only read them
             os.utime(directory)
             _remove_unused(os.path.dirname(directory))
@@ -248,7 +248,7 @@ def copied_programs(image: str, config_dir: str) -> str:
             if {"etcd", "etcdctl"} <= set(os.listdir(temporary)):
                 _make_root_owned(temporary)
                 os.chmod(temporary, 0o755)
-                os.rename(temporary, directory)
+                _publish(temporary, directory)
                 return directory
         finally:
             shutil.rmtree(temporary, ignore_errors=True)
@@ -264,9 +264,26 @@ def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
     tool = (sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], "copy-binaries", config_dir)
     command = ["systemd-run", "--collect", "--property=Type=oneshot", *tool]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if not os.path.isdir(directory):
+    if not os.path.isdir(directory) or _has_empty_file(directory):
         raise SnapshotError(f"The binaries of etcd cannot be copied from its image: {done.stderr.strip()}")
     return directory
+
+
+def _publish(temporary: str, directory: str) -> None:
+    """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory."""
+    for entry in os.scandir(temporary):
+        if entry.is_file(follow_symlinks=False):
+            sync(entry.path)
+    if _has_empty_file(directory):
+        shutil.rmtree(directory)
+    move_whole(temporary, directory)
+
+
+def _has_empty_file(directory: str) -> bool:
+    """Return whether a power cut has left an empty binary. Earlier releases did not sync the copies."""
+    with contextlib.suppress(OSError), os.scandir(directory) as entries:
+        return any(entry.stat(follow_symlinks=False).st_size == 0 for entry in entries)
+    return False
 
 
 def _make_root_owned(directory: str) -> None:

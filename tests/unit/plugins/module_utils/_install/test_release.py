@@ -414,6 +414,13 @@ class FakeBuilder:
         return {name: str(Path(workdir, name)) for name in programs(version)}
 
 
+def test_a_cached_archive_survives_a_power_cut(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+    synced: list[str] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(os.readlink(f"/proc/self/fd/{descriptor}")))
+    place.ensure(FakeFetcher(mirror(archive())), cache=str(place.cache))
+    assert any(path.startswith(str(place.cache)) and path.endswith(".tar.gz") for path in synced)
+
+
 def test_archive_is_cached(place: Place) -> None:
     data = archive()
     assert place.ensure(FakeFetcher(mirror(data)), cache=str(place.cache)).changed

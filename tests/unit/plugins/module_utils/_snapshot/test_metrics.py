@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -97,3 +98,13 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     for name in ("server.crt", "peer.crt"):
         (tls / name).write_text("-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n")
     assert metrics() == []
+
+
+def test_a_power_cut_leaves_the_old_metrics_or_the_new(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path)}
+    write_gauges(config, "backup", {"revision": 1})
+    events: list[object] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: events.append(os.fstat(descriptor).st_size > 0))
+    monkeypatch.setattr(os, "replace", lambda _new, name, **_directories: events.append((tmp_path / name).exists()))
+    write_gauges(config, "backup", {"revision": 2})
+    assert events == [True, True], "the content is synced, and then replaces a file that still exists"

@@ -45,7 +45,7 @@ def instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     (tmp_path / "container.env").write_text("QUORUM_IMAGE_ID=sha256:new\n")
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
     (tmp_path / "podman").write_text(
-        "#!/bin/sh\ncase $1 in image) echo null;; create) echo c1;; cp) touch $3/${2##*/};; esac\n"
+        "#!/bin/sh\ncase $1 in image) echo null;; create) echo c1;; cp) echo x >$3/${2##*/};; esac\n"
     )
     (tmp_path / "podman").chmod(0o755)
     return tmp_path
@@ -137,3 +137,19 @@ def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> No
     assert not (tmp_path / "ran").exists()
     os.chown(etcdctl, 0, 0)
     assert Programs(str(tmp_path)).ask("member", "list") == 1
+
+
+def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """An empty binary that an earlier release has left is replaced."""
+    engine = tmp_path / "podman"
+    engine.write_text('#!/bin/sh\ncase $1 in image) echo null;; cp) echo binary >"$3/${2##*/}";; esac\n')
+    engine.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    synced: list[Path] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(Path(f"/proc/self/fd/{descriptor}").readlink()))
+    directory = Path(programs.copied_programs("image", str(tmp_path)))
+    assert sorted(path.name for path in synced[:3]) == ["etcd", "etcdctl", "etcdutl"]
+    assert synced[3:] == [synced[0].parent, directory.parent]
+    assert synced[0].parent != directory, "the directory gets its name afterwards"
+    (directory / "etcdutl").write_text("")
+    assert Path(programs.copied_programs("image", str(tmp_path)), "etcdutl").read_text() == "binary\n"

@@ -74,6 +74,7 @@ options:
       - Afterwards remove snapshots of this cluster that are older, such as V(12h), V(7d) or V(4w). The newest one is
         never removed. After an unusual pause, which a clock that is far ahead also leaves, each new snapshot only
         replaces the oldest. In a restic repository, this is done once a day.
+      - If there is no space for the new snapshot, the old snapshots are removed first.
       - By default, all are kept.
     type: str
   restic:
@@ -213,8 +214,9 @@ from ..module_utils._programs import programs_for
 from ..module_utils._restore import hand_over
 from ..module_utils._snapshot.directory import locked, service_user_of, verify_directory
 from ..module_utils._snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
+from ..module_utils._snapshot.program import take_and_prune
 from ..module_utils._snapshot.programs import Programs
-from ..module_utils._snapshot.proof import Cluster, take
+from ..module_utils._snapshot.proof import Cluster
 from ..module_utils._snapshot.repository import storing
 from ..module_utils._snapshot.restic import Restic
 from ..module_utils._snapshot.stored_note import note_of
@@ -246,9 +248,9 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         return {"changed": True, "removed": []}
     if params["moment"]:
         snapshot = of_moment(programs, params["path"], params["cluster"], float(params["moment"]))
+        removed = prune(params["path"], snapshot, keep, time.time()) if keep else []
     else:
-        snapshot = take(programs, params["path"], params["cluster"], prove=params["prove"])
-    removed = prune(params["path"], snapshot, keep, time.time()) if keep else []
+        snapshot, removed = take_and_prune(programs, params["path"], params["cluster"], keep, prove=params["prove"])
     problem = ""
     if params["restic"]:
         repository = Restic(params["cluster"], params["restic"])

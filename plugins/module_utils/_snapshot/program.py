@@ -17,20 +17,25 @@ import sys
 import time
 import typing as t
 
-from .files import Snapshot, SnapshotError, prune, snapshots
+from .._files import written_at
+from .files import Snapshot, SnapshotError, of_cluster, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .programs import Programs, scheduled_programs
-from .proof import Cluster, take
+from .proof import SHORTEN, Cluster, take
 from .repository import storing
 from .restic import Restic, names_repository
 from .stored_note import note_of
 from .unprivileged import end_with_parent
 
+_LATE = "late"  # marks a snapshot that is stored after a newer one
+_WATCHED = ("backup.env", "backup.sum")  # next to the configuration; they change with the secrets and the host tool
 
-def main(path: str, taken: str = "") -> str:
+
+def main(path: str, taken: str = "", mark: str = "") -> str:
     """Take the snapshot of the present period, if this member is to take it. ``path`` is the configuration.
 
-    Another process stores it in the repository, which gets ``taken``: the next snapshots do not wait for that.
+    Another process stores each snapshot in the repository, and gets its path as ``taken``. The next snapshots do not
+    wait for that process.
 
     Returns what was done.
     """
@@ -38,28 +43,60 @@ def main(path: str, taken: str = "") -> str:
         config = json.load(stream)
     programs = scheduled_programs(path, config)
     if taken:
-        store(config, programs, next(file for file in snapshots(config["directory"]) if file.path == taken))
+        snapshot = next((file for file in snapshots(config["directory"]) if file.path == taken), None)
+        if snapshot is None:
+            return f"{taken} was removed before it could be stored in the repository"
+        store(config, programs, snapshot, is_late=mark == _LATE)
         return f"{taken} is stored in the repository"
     write_certificate_metrics(config, os.path.dirname(path))
     snapshot = take_turn(config, programs)
     if snapshot is None:
         return "another member takes this snapshot"
     if names_repository(os.environ):
-        command = again("snapshot", path, snapshot.path)
-        with subprocess.Popen(command, preexec_fn=lambda: end_with_parent(by=signal.SIGINT)) as process:  # noqa: PLW1509
-            while process.poll() is None:
-                try:
-                    process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
-                except subprocess.TimeoutExpired:
-                    try:
-                        take_turn(config, programs)
-                    except (SnapshotError, OSError) as error:  # the next one may succeed
-                        sys.stderr.write(f"{error}\n")
-        if process.returncode:
-            raise SnapshotError(f"{snapshot.path} is not stored in the repository.")
+        _store_all(path, config, programs, snapshot)
     else:
         store(config, programs, snapshot)
     return _text(snapshot)
+
+
+def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, first: Snapshot) -> None:
+    """Store a snapshot and all snapshots that are due meanwhile, because the timer cannot start a unit that is running.
+
+    The newest snapshot is always stored next. If the schedule is changed, no more snapshots are taken, so that the unit
+    ends and starts with the new schedule.
+
+    :raises SnapshotError: a snapshot could not be stored.
+    """
+    files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED)]
+    written = [written_at(file) for file in files]
+    waiting, newest = [first], first
+    while waiting:
+        snapshot = waiting.pop()
+        command = again("snapshot", path, snapshot.path, *([] if snapshot is newest else [_LATE]))
+        with subprocess.Popen(command, preexec_fn=lambda: end_with_parent(by=signal.SIGINT)) as process:  # noqa: PLW1509
+            while not _ends_in_this_period(process, config):
+                try:
+                    taken = take_turn(config, programs) if written == [written_at(file) for file in files] else None
+                except (SnapshotError, OSError) as error:  # the next one may succeed
+                    sys.stderr.write(f"{error}\n")
+                else:
+                    if taken is not None:
+                        waiting.append(taken)
+                        newest = taken
+        if process.returncode:
+            others = f" Neither are {', '.join(each.path for each in waiting)}." if waiting else ""
+            raise SnapshotError(f"{snapshot.path} is not stored in the repository.{others}")
+        if len(waiting) > 1:
+            sys.stderr.write(f"{len(waiting)} snapshots wait for the repository: uploads take longer than a period.\n")
+
+
+def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
+    """Wait until a process ends or the next period begins. Return whether the process has ended."""
+    try:
+        process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
+    except subprocess.TimeoutExpired:
+        return False
+    return True
 
 
 def again(*words: str) -> list[str]:
@@ -88,9 +125,12 @@ def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> s
     return _text(snapshot)
 
 
-def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot) -> None:
-    """Store a snapshot in the repository, if there is one, and report it: it counts as a backup then."""
-    cluster, keep = config["cluster"], config["keep"]
+def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot, *, is_late: bool = False) -> None:
+    """Store a snapshot in the repository, if there is one, and report it: it counts as a backup then.
+
+    A snapshot that ``is_late`` is older than a snapshot that was reported. It is not reported, and prunes nothing.
+    """
+    cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if names_repository(os.environ):
         repository = Restic(cluster, os.environ)
         with storing(repository, programs, note_of(config["directory"], cluster, config["config_dir"]), metrics=config):
@@ -99,7 +139,8 @@ def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot)
             write_gauges(config, "repository_pruning", {"failed": bool(unpruned)}, snapshot.cluster_id)
         if unpruned:
             sys.stderr.write(f"{unpruned}\n")
-    write_metrics(config, snapshot)
+    if not is_late:
+        write_metrics(config, snapshot)
 
 
 def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Snapshot:
@@ -107,10 +148,30 @@ def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Sna
 
     As many as are taken in the time to keep always stay, whatever the clock shows. Members share them.
     """
-    directory, cluster = config["directory"], config["cluster"]
-    snapshot = take(programs, directory, cluster)
-    prune(directory, snapshot, config["keep"], time.time(), max(_periods(config) // voters, 1))
-    return snapshot
+    least = max(_periods(config) // voters, 1)
+    return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least)[0]
+
+
+def take_and_prune(
+    programs: Programs, directory: str, cluster: str, keep: float, least: int = 1, *, prove: bool = True
+) -> tuple[Snapshot, list[str]]:
+    """Take a snapshot, and remove old snapshots as ``prune`` does, unless ``keep`` is 0. Also return the removed paths.
+
+    If the disk is full, old snapshots are removed first. Otherwise a shorter ``keep`` would never free any space.
+
+    :raises SnapshotError: the snapshot could not be taken.
+    """
+    removed: list[str] = []
+    try:
+        snapshot = take(programs, directory, cluster, prove=prove)
+    except SnapshotError as error:
+        if keep and error.remedy == SHORTEN:
+            previous = next(of_cluster(Cluster.known_ids(programs), snapshots(directory, cluster)), None)
+            removed = prune(directory, previous, keep, time.time(), least) if previous else []
+        if not removed:
+            raise
+        snapshot = take(programs, directory, cluster, prove=prove)
+    return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
 
 
 def _periods(config: t.Mapping[str, t.Any]) -> int:

@@ -23,7 +23,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
     """One that cannot be reported is a backup all the same."""
     taken = Snapshot("/srv/a.db", "a", "c1", "n1", "3.6.16", 7, 500, 3)
     monkeypatch.setattr(snapshot, "programs_for", lambda _params: Programs("/nowhere"))
-    monkeypatch.setattr(snapshot, "take", lambda *_arguments, **_options: taken)
+    monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     (tmp_path / "backup.json").write_text(
         json.dumps({"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60})
     )
@@ -50,7 +50,7 @@ def test_a_snapshot_that_is_not_in_the_repository_is_copied_all_the_same(
         (tmp_path / name).touch()
     (tmp_path / "fetched").mkdir()
     monkeypatch.setattr(snapshot, "programs_for", lambda _params: Programs("/nowhere"))
-    monkeypatch.setattr(snapshot, "take", lambda *_arguments, **_options: taken)
+    monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True}
     restic = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "none")}
     unset = dict.fromkeys(("keep", "moment", "config_dir", "new_repository"))

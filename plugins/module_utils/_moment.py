@@ -12,10 +12,14 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import itertools
+import math
 import os
+import shutil
+import tempfile
 import typing as t
 
-from ._archive.own_backups import OwnBackups
+from ._archive.own_backups import Listed, OwnBackups
 from ._archive.pieces import (
     Chain,
     Piece,
@@ -28,11 +32,13 @@ from ._archive.pieces import (
 )
 from ._archive.replay import replayed
 from ._archive.stored import kept_of
+from ._archive.timeline import is_of_other_timeline
 from ._duration import moment_text
 from ._errors import Refused
 from ._image_name import ImageName
 from ._restore import pack
 from ._snapshot.files import Snapshot, SnapshotError, is_whole
+from ._snapshot.order import read_state
 from ._snapshot.programs import Programs, copied_programs
 from ._snapshot.proof import Cluster, compare_with
 from ._snapshot.server import Hash
@@ -40,6 +46,8 @@ from ._snapshot.unprivileged import scratch_directory
 from ._version import Version
 
 _RELEASES = "/opt/etcd"  # where the role installs those that belong to no instance
+_ENDS_EARLIER = "it ends before the snapshot"
+_OTHER_BASES = 3  # snapshots that are fetched at most if the newest one does not fit a WAL archive
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,7 +83,13 @@ def snapshot_of_moment(
     :raises SnapshotError: the moment cannot be restored, or a file is damaged.
     :raises Refused: it needs another release of etcd, see ``able_to_read``.
     """
-    replay = replay_of(backups, cluster, moment, ids)
+    return _write_snapshot(programs, replay_of(backups, cluster, moment, ids), cluster, file, members)
+
+
+def _write_snapshot(
+    programs: Programs, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
+) -> Snapshot:
+    """Replay the WAL, and write the result to ``file``. See ``snapshot_of_moment``."""
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replayed(
@@ -159,19 +173,26 @@ def stored_moment(
     :raises SnapshotError: the repository does not have that moment.
     """
     directory = os.path.dirname(file)
-    snapshot = repository.fetch(directory, moment)
+    snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
     problem = ""
+    spans: list[tuple[float, float]] = []
     try:
-        for _log in repository.fetch_logs(directory, snapshot.ids):
-            backups = os.path.dirname(snapshot.path)
+        for backups in repository.fetch_logs(directory, snapshot.ids, moment):
+            chains = kept_of(backups, cluster, snapshot.ids).chains
             try:
-                made = snapshot_of_moment(programs, backups, cluster, file, moment, ids=snapshot.ids)
+                replay = _stored_replay(repository, chains, snapshot, moment, backups)
+                if replay is None:
+                    spans += restorable(chains, [snapshot])
+                    problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
+                else:
+                    made = _write_snapshot(programs, replay, cluster, file)
+                    state = read_state(snapshot)
+                    if moment is not None or (made.revision, replay.index) >= (state.revision, state.last):
+                        return made
+                    problem = _ENDS_EARLIER
             except SnapshotError as error:
                 problem = str(error)
-            else:
-                if moment is not None or made.time >= int(snapshot.time):
-                    return made
-                problem = "it ends before the snapshot"  # and begins with the cluster, so it can be read without one
+            shutil.rmtree(backups)
     except SnapshotError as error:
         problem = str(error)
     if moment is not None:
@@ -180,6 +201,45 @@ def stored_moment(
     os.replace(snapshot.path, file)
     problem = f"without the log since then: {problem}" if problem else snapshot.problem
     return dataclasses.replace(snapshot, path=file, problem=problem)
+
+
+def _stored_replay(
+    repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
+) -> Replay | None:
+    """Choose how to replay a stored WAL archive. If ``snapshot`` is of another timeline, fetch an earlier snapshot.
+
+    :raises SnapshotError: restic failed, a piece is damaged, or nothing read the WAL at that moment.
+    """
+    replay = choose_whole(chains, [snapshot], moment)
+    state = read_state(snapshot)
+    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _has_moment(chain, moment)]
+    # A moment can be in a timeline that has not reached the snapshot's index. The latest state cannot.
+    is_foreign = any(is_of_other_timeline(chain, state, snapshot.time) for chain in present)
+    if replay is not None or not present or (moment is None and not is_foreign):
+        return replay
+
+    def may_fit(listed: Listed) -> bool:
+        return listed.state != state and any(_may_begin_with(chain, listed) for chain in present)
+
+    for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _OTHER_BASES):
+        target = tempfile.mkdtemp(prefix="snapshot-", dir=directory)
+        replay = choose_whole(present, [repository.fetch_snapshot(listed, target)], moment)
+        if replay is not None:
+            return replay
+        shutil.rmtree(target)
+    return None
+
+
+def _may_begin_with(chain: Chain, listed: Listed) -> bool:
+    """Return whether a snapshot is worth fetching as the base of a chain."""
+    if listed.state.last > chain.pieces[-1].last:
+        return False
+    is_reached = not listed.state.last or bool(needed_after(chain.pieces, listed.state.last))
+    return is_reached and not is_of_other_timeline(chain, listed.state, listed.snapshot.time)
+
+
+def _has_moment(chain: Chain, moment: float | None) -> bool:
+    return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
 
 
 def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
@@ -206,28 +266,28 @@ def choose_whole(all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], mom
 
 
 def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
-    """The newest snapshot before a moment that has a log up to then; ``None`` if there is none."""
-    newest_first = sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
+    """Choose the newest snapshot before a moment that has a WAL up to then. Return ``None`` if there is none.
+
+    Chains and snapshots must be ordered as in ``Kept``. For the latest state, no timestamp counts.
+    """
+    newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None
     # The latest state of a restored cluster is not in the log from before that, even if only that can be read.
     present = newest_first[0].cluster_id if newest_first and moment is None else ""
     for chain in reversed(all_chains):
-        if present not in ("", chain.cluster_id):
-            continue
-        time_of_last = chain.pieces[-1].until
-        if moment is not None and not chain.pieces[0].until <= moment < time_of_last + 1:
+        if present not in ("", chain.cluster_id) or not _has_moment(chain, moment):
             continue
         index = chain.pieces[-1].last if moment is None else reached_at(chain.pieces, moment)
-        until = time_of_last if moment is None else moment
+        until = chain.pieces[-1].until if moment is None else moment
         beginning = Snapshot("", "", chain.cluster_id, "", "", 0, chain.pieces[0].until, 0)  # of an empty cluster
         for base in (*newest_first, *([beginning] if chain.is_whole else ())):
-            if base.cluster_id != chain.cluster_id or base.time > until:
+            if base.cluster_id != chain.cluster_id or (moment is not None and base.time > moment):
                 continue
             base_index = raft_index(base.path) if base.path else 0
             raft = raft_before(chain.pieces, base_index)
             last = max(index, base_index)
-            pieces = _up_to(needed_after(chain.pieces, base_index), until, last)
-            if raft is None or not pieces:
+            pieces = _up_to(needed_after(chain.pieces, base_index), math.inf if moment is None else moment, last)
+            if raft is None or not pieces or (base.path and is_of_other_timeline(chain, read_state(base), base.time)):
                 continue
             oldest = Replay(base, raft, pieces, last, until)
             if base_index <= index:

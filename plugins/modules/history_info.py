@@ -306,6 +306,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._archive.candidates import Candidate, clusters_text
 from ..module_utils._archive.own_backups import OwnBackups
+from ..module_utils._archive.pieces import Chain
 from ..module_utils._archive.stored import Kept, kept_of
 from ..module_utils._argspec import ArgumentSpec, backups_spec, run_module
 from ..module_utils._duration import moment_before
@@ -422,8 +423,10 @@ def all_kept(
             snapshot = repository.fetch(directory, since)
         except SnapshotError:
             snapshot = repository.fetch(directory)
-        for _log in repository.fetch_logs(directory, snapshot.ids):
-            yield kept_of(os.path.dirname(snapshot.path), params["cluster"], snapshot.ids)
+        chains: tuple[Chain, ...] = ()
+        for backups in repository.fetch_logs(directory, snapshot.ids):
+            chains += kept_of(backups, params["cluster"], snapshot.ids).chains
+            yield Kept(chains, (snapshot,))
 
 
 def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:

@@ -193,7 +193,7 @@ kept:
 progress:
   description:
     - Whose snapshot it is, if it comes from the restic repository, which other clusters have backups there, and how to
-      restore one of them instead.
+      restore one of them instead. It also names a backup that has a later time than the snapshot, but a lower revision.
   returned: if O(state) is V(listed) or O(source) is V(restic)
   type: str
   sample: "cluster etcd: the snapshot is that of 9f31c5b1aa3e7d02, infra1"
@@ -219,7 +219,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import _restore
 from ..module_utils._archive.candidates import Candidate, clusters_text
-from ..module_utils._archive.own_backups import OwnBackups
+from ..module_utils._archive.own_backups import Compared, OwnBackups
 from ..module_utils._archive.stored import Kept, kept_of
 from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, instance_spec, run_module
 from ..module_utils._client.keys import connected
@@ -237,7 +237,8 @@ from ..module_utils._moment import snapshot_of_moment, stored_moment
 from ..module_utils._owner_files import read_file
 from ..module_utils._rollout.relay import reachable
 from ..module_utils._snapshot.directory import LOCK_TIMEOUT_SECONDS
-from ..module_utils._snapshot.files import RepositoryMissing, SnapshotError
+from ..module_utils._snapshot.files import RepositoryMissing, Snapshot, SnapshotError
+from ..module_utils._snapshot.order import CLOCK_SKEW_SECONDS, is_in_future
 from ..module_utils._snapshot.programs import Programs, programs_of
 from ..module_utils._snapshot.proof import Cluster
 from ..module_utils._snapshot.unprivileged import Ids, find_owner
@@ -371,13 +372,11 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         with open(f"{file}{_IDS}", "w", encoding="utf-8") as stream:
             json.dump(snapshot.ids if identity.is_same(owner) else (), stream)
         text = f"cluster {cluster}: the snapshot is that of {owner.label}"
+        text += later_backup_text(snapshot, repository.compared) if moment is None else ""
         if others:
             text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
         return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
-    archived = max(
-        (chain.pieces[-1].until for chain in kept_of(params["backups"], cluster, identity.ids).chains), default=0.0
-    )
-    if moment is None or moment > archived:
+    if moment is None or moment > _archived_until(params):
         Schedule(params["service"], params["config_dir"], module.run_command).flush_log()
     snapshot = snapshot_of_moment(
         programs,
@@ -389,8 +388,34 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         identity.ids,
     )
     if params["complete"]:
+        verify_timeline(snapshot, _archived_until(params), began)
         verify_age(snapshot.time, began, params["service"])
     return {"snapshot": dataclasses.asdict(snapshot)}
+
+
+def _archived_until(params: t.Mapping[str, t.Any]) -> float:
+    """Return until when the WAL is archived on this host. Chains that end in the future do not count."""
+    kept = kept_of(params["backups"], params["cluster"], _identity(params).ids)
+    ends = (chain.pieces[-1].until for chain in kept.chains)
+    return max((until for until in ends if not is_in_future(until, time.time())), default=0.0)
+
+
+def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str:
+    """Describe a backup that is later than the restored state by the clock, but has a lower revision."""
+    behind = (each for each in compared if 0 < each.revision < restored.revision)
+    later = [each for each in behind if each.time > restored.time + CLOCK_SKEW_SECONDS]
+    if not later:
+        return ""
+    last = max(later, key=lambda each: (each.is_log, each.time))
+    if last.is_log:
+        advice = f"use -e etcd_restore=restic@{utc_text(last.time)}"
+    else:
+        advice = f"get its file with `restic restore {last.entry_id[:8]} --target DIR`, and name that in etcd_restore"
+    return (
+        f". A backup of {moment_text(last.time)} is later by the clock, but only has revision {last.revision:,}. "
+        "Either that clock was ahead, or the machines were reset to an image and went on from there. To restore that "
+        f"backup instead, {advice}"
+    )
 
 
 def _identity(params: t.Mapping[str, t.Any]) -> Identity:
@@ -431,6 +456,20 @@ def _read_former_ids(path: str) -> list[str]:
     if not os.path.lexists(path):
         return []
     return t.cast("t.List[str]", json.loads(read_file(path) or b"[]"))
+
+
+def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> None:
+    """Verify that the newest state is in the archive that is growing now.
+
+    :raises Refused: an archive that has ended goes further, as after the member's data was reset to an older copy.
+    """
+    if furthest.time < now - _OUTDATED <= archived_until:
+        raise Refused(
+            f"The cluster had revision {furthest.revision:,} at {moment_text(furthest.time)}, and has gone on from an "
+            "older state since then. Neither state has all writes.",
+            remedy=f"Choose a state: -e etcd_restore={utc_text(furthest.time)}, or "
+            f"-e etcd_restore={utc_text(archived_until)}.",
+        )
 
 
 def verify_age(reached: float, now: float, service: str) -> None:

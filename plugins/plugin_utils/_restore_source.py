@@ -21,6 +21,7 @@ from ..module_utils._identity import Identity, known_ids, own_among, peer_addres
 from ..module_utils._instance.datadir import is_prepared
 from ..module_utils._model import ObservedBackup, ObservedData
 from ..module_utils._snapshot.files import Snapshot, snapshots
+from ..module_utils._snapshot.order import Age, RaftState, is_in_future, sort_newest_first
 from ._compat import ansible_setting
 from ._desired.errors import fatal
 from ._desired.variables import ObservedHosts
@@ -211,16 +212,14 @@ def _stored(when: str | None, passing: str, now: float) -> Source:
 
 def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, now: float, log_every: str) -> Source:
     """The newest snapshot of the cluster on a host or on the controller, or what the log on a host has after it."""
-    candidates = [(backup.time, host, backup) for host, backup in own if backup.time]
-    # A clock that was ahead gave a snapshot a time that is still to come. It is older than the others.
-    candidates = [candidate for candidate in candidates if candidate[0] <= now + _CLOCKS] or candidates
-    former = _hosts_of_former_cluster(observed, now)
+    newest = newest_snapshot(own, now)
+    former = _hosts_of_former_cluster(observed, _LATER)
     archived = [
         ((backup.term, backup.reached), backup.moments[-1][1], host, backup)
         for host, backup in own
         if backup.moments and host not in former
     ]
-    if not candidates and not archived:
+    if newest is None and not archived:
         return Source()
     _state, until, host, backup = max(archived, key=_order, default=((), 0.0, "", ObservedBackup()))
     data = observed[host].data if host else None
@@ -229,15 +228,41 @@ def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, 
     unwritten = _CLOCKS
     with contextlib.suppress(ValueError):  # it is off, or reported with the plan
         unwritten += seconds_of(log_every)
-    # A snapshot may be newer than what is written of the log, but not than what is read of it.
-    if not candidates or (now if reads and now - until < unwritten else until) > max(candidates, key=_order)[0]:
+    is_live = reads and now - until < unwritten
+    if newest is None or (archived and _has_more(backup, newest[1], now if is_live else until, is_live=is_live)):
         reached = _read_until(until, now) if reads else until
         return dataclasses.replace(_archived(reached, host, backup, passing, now), moment=0.0)
-    taken, host, backup = max(candidates, key=_order)
-    text = _text(f"{backup.path} on {host}" if host else backup.path, now - taken, backup.revision)
+    host, backup = newest
+    text = _text(f"{backup.path} on {host}" if host else backup.path, now - backup.time, backup.revision)
     if not host:
         return Source("controller", text, backup.path, **_details(backup))
     return Source("file", text, passing, host, backup.path, **_details(backup))
+
+
+def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | None:
+    """Return the snapshot with the newest state. Of snapshots with the same revision, one from the future is last."""
+
+    def age_of(pair: HostBackup) -> Age:
+        backup = pair[1]
+        taken = 0.0 if is_in_future(backup.time, now) else backup.time
+        return Age(backup.identity.ids, RaftState(backup.revision), taken)
+
+    by_host = sorted((pair for pair in own if pair[1].time), key=lambda pair: pair[0])
+    return next(iter(sort_newest_first(by_host, age_of)), None)
+
+
+def _has_more(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is_live: bool) -> bool:
+    """Return whether a WAL archive that ends at ``until`` has a newer state than a snapshot.
+
+    A live archive has everything, because the host writes what it has read before the archive is used.
+    """
+    revision = log.revisions[0]
+    if log.identity.ids[:1] == snapshot.identity.ids[:1]:
+        if is_live:
+            return True
+        if revision and snapshot.revision and revision != snapshot.revision:
+            return revision > snapshot.revision
+    return until > snapshot.time
 
 
 def _order(candidate: tuple[t.Any, ...]) -> tuple[t.Any, ...]:
@@ -288,7 +313,8 @@ def _placed(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
 
 def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
     """Without data from before the last restore; all if there was none."""
-    last = max(data_by_host.values(), key=lambda data: data.restored, default=None)
+    ordered = sort_newest_first(data_by_host.values(), lambda data: Age(data.ids, RaftState(), data.restored))
+    last = next(iter(ordered), None)
     if last is None or not last.restored:
         return data_by_host
     return {host: data for host, data in data_by_host.items() if data.cluster_id == last.cluster_id}

@@ -71,13 +71,11 @@ def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -
     (tmp_path / "etcd.log").mkdir()
     for number, (member, cluster_id) in enumerate((("1f", "a1"), ("2f", "b1"), ("2f", "b1"), ("1f", "a1"))):
         (tmp_path / "etcd.log" / "newest").write_text(f"{number}")
-        repository.store_log(str(tmp_path / "etcd.log"), member, [cluster_id], forget=number == 3)
-        time.sleep(1)  # what restic's times are compared by
-    assert len(json.loads(run(where, "snapshots", "--json"))) == 3, "only the own member's former one is forgotten"
+        repository.store_log(str(tmp_path / "etcd.log"), member, [cluster_id])
+    assert len(repository.list_logs("1f")) == 2, "a member only forgets its own entries"
     for cluster_id, newest in (("a1", "3"), ("b1", "2")):
-        directory = tmp_path / cluster_id
-        assert len(list(repository.fetch_logs(str(directory), [cluster_id]))) == 1
-        assert [path.read_text() for path in directory.rglob("newest")] == [newest]
+        (backups,) = repository.fetch_logs(str(tmp_path / cluster_id), [cluster_id])
+        assert Path(backups, "etcd.log", "newest").read_text() == newest
 
 
 def test_each_cluster_gets_back_its_own(tmp_path: Path, where: dict[str, str]) -> None:

@@ -21,8 +21,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import (
+    RepositoryMissing,
+    Snapshot,
+    SnapshotError,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic, numbers_in
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 
 DAY = 86400.0
@@ -102,15 +106,17 @@ def run_manual(where: dict[str, str], beginning: str, cluster: str = "") -> None
 def test_a_trusted_machine_removes_what_members_may_not(
     tmp_path: Path, where: dict[str, str], repository: OwnBackups
 ) -> None:
-    """Only the newest log of a member is ever read."""
+    """The last WAL archive of each timeline stays."""
     for number in range(2):
         repository.store(snapshot_of(tmp_path / str(number), "etcd", time.time() - number), 0)
-        repository.store_log(str(tmp_path / "0"), "m1", ["c1"], forget=False)
+        repository.store_log(str(tmp_path / "0"), "m1", ["c1"], numbers=[number])
+    repository.store_log(str(tmp_path / "0"), "m1", ["c1"], timeline="timeline=2")
     run_manual(where, "$ restic forget --group-by")
-    assert len(list(repository.fetch_logs(str(tmp_path / "logs"), ["c1"]))) == 1
+    assert sorted(map(numbers_in, repository.list_logs("m1"))) == [(), (1,)]
     assert sorted(entry["tags"][0] for entry in json.loads(repository._call("snapshots", "--json"))) == [
         "quorum.etcd",
         "quorum.etcd",
+        "quorum.etcd.log",
         "quorum.etcd.log",
     ]
 
@@ -123,7 +129,7 @@ def test_the_backups_of_a_destroyed_cluster_are_removed(
         snapshot = snapshot_of(tmp_path / str(number), cluster, time.time())
         own = Restic(cluster, where, debian_program("restic"))
         own.store(dataclasses.replace(snapshot, cluster_id=cluster_id), 0)
-        own.store_log(str(tmp_path / str(number)), "m1", [cluster_id], forget=False)
+        own.store_log(str(tmp_path / str(number)), "m1", [cluster_id])
     run_manual(where, "$ restic forget --prune", cluster="c2")
     left = json.loads(repository._call("snapshots", "--json"))
     assert sorted((entry["hostname"], entry["tags"][-1]) for entry in left) == [
@@ -143,8 +149,9 @@ def test_a_repository_that_cannot_be_used(tmp_path: Path, where: dict[str, str],
         ({"RESTIC_REPOSITORY": str(tmp_path / "file" / "repository")}, "cannot be opened: .*not a directory"),
         ({"RESTIC_REPOSITORY": str(tmp_path / "elsewhere")}, "no such file or directory"),
     ):
-        with pytest.raises(SnapshotError, match=reason):
+        with pytest.raises(SnapshotError, match=reason) as caught:
             Restic("etcd", {**where, **changes}, debian_program("restic"), silence=5).identify()
+        assert isinstance(caught.value, RepositoryMissing) == reason.startswith("no such file")
     assert not (tmp_path / "elsewhere").exists()
 
 

@@ -56,5 +56,5 @@ class FakeRestic(OwnBackups):
     def _entry(self, number: int, snapshot: Snapshot) -> dict[str, t.Any]:
         stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(snapshot.time))
         path = f"/var/backups/etcd/{snapshot.cluster}-{stamp}-{snapshot.member}.db"
-        tags = [self._TAG, *(f"{self._OWNER}{cluster_id}" for cluster_id in snapshot.ids)]
+        tags = [self._TAG, *(f"cluster={cluster_id}" for cluster_id in snapshot.ids)]
         return {"id": str(number), "hostname": snapshot.cluster, "tags": tags, "paths": [path, f"{path}.json"]}

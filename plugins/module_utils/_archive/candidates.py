@@ -14,6 +14,7 @@ import typing as t
 
 from .._duration import duration_text
 from .._identity import Identity, own_among
+from .._snapshot.order import Age, RaftState, sort_newest_first
 
 _NEW = 43200.0  # seconds for which a cluster is new at least
 
@@ -22,8 +23,8 @@ _NEW = 43200.0  # seconds for which a cluster is new at least
 class Candidate:
     """A cluster with backups in some place.
 
-    ``first`` and ``last`` are when these were taken, in seconds since the epoch. ``revision`` is that of the last one,
-    0 if it is not known.
+    ``first`` and ``last`` are when the first and the newest backup were taken, in seconds since the epoch.
+    ``revision`` is the revision of the newest backup, 0 if it is not known.
     """
 
     cluster: str
@@ -48,21 +49,17 @@ def candidates(backups: t.Sequence[Candidate]) -> list[Candidate]:
     joined = []
     for owner in own_among(Identity(), [backup.identity for backup in backups]):
         own = [backup for backup in backups if is_of(backup.identity, owner)]
-        newest = max(own, key=lambda backup: backup.last)
+        newest = sort_newest_first(own, lambda each: Age(each.identity.ids, RaftState(each.revision), each.last))[0]
         joined.append(dataclasses.replace(newest, identity=owner, first=min(backup.first for backup in own)))
     return sorted(joined, key=lambda candidate: candidate.last, reverse=True)
 
 
 def owner_among(cluster: Identity, backups: t.Sequence[Identity]) -> Identity | None:
-    """Whose backups are those of a cluster; ``None`` if it may be one of several, or none.
+    """Return the cluster whose backups belong to ``cluster``, or ``None`` if several clusters or no cluster fit.
 
-    Released versions have only noted which member took a backup. If there are no others, another name for a member does
-    not speak against that.
+    If ``cluster`` has lost all its data and only one cluster has backups, new names and addresses do not matter.
     """
-    owners = own_among(cluster, backups)
-    if not owners:
-        everyone = own_among(Identity(), backups)
-        owners = everyone if len(everyone) == 1 and not everyone[0].addresses else []
+    owners = own_among(cluster, backups) or own_among(Identity(), backups)
     return owners[0] if len(owners) == 1 else None
 
 

@@ -6,28 +6,50 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import re
+import tempfile
 import time
 import typing as t
 
-from .._duration import epoch_of
 from .._files import verify_free
 from .._identity import Identity, known_ids
 from .._owner_files import UnsafePathError, require_plain_tree
 from .._snapshot.files import Snapshot, SnapshotError, of_cluster, snapshots, space_for
-from .._snapshot.restic import Restic, content
+from .._snapshot.order import Age, RaftState, is_in_future, sort_newest_first
+from .._snapshot.restic import Entry, Restic, content, numbers_in
 from .candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
+from .pieces import directory_of
 from .stored import Kept
+from .stored_logs import StoredLog, logs_to_read, parse_log
 
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
+_COMPARED = 3  # descriptions that are read if entries lack a state, besides descriptions from the future
 
-Entry = t.Mapping[str, t.Any]
+
+class Listed(t.NamedTuple):
+    """A snapshot in the repository, whose ``path`` is the ID of its entry, with its state as far as that is known."""
+
+    snapshot: Snapshot
+    state: RaftState
+
+
+class Compared(t.NamedTuple):
+    """A snapshot or a WAL archive that was considered for the latest state."""
+
+    time: float
+    revision: int
+    entry_id: str
+    is_log: bool = False
 
 
 class OwnBackups(Restic):
-    """The snapshots of the cluster with an identity. ``option`` chooses another one by its ``ID``."""
+    """The snapshots of the cluster with an identity. ``option`` chooses another one by its ``ID``.
+
+    ``compared`` collects the backups with the cluster's last ID that were considered for the latest state.
+    """
 
     def __init__(
         self,
@@ -42,6 +64,8 @@ class OwnBackups(Restic):
         super().__init__(cluster, environment, program, **limits)
         self._identity = identity
         self._option = option
+        self._archive_name = directory_of("", cluster)
+        self.compared: list[Compared] = []
 
     def others(self) -> list[Candidate]:
         """The other clusters with this name that have snapshots there."""
@@ -68,7 +92,7 @@ class OwnBackups(Restic):
         addresses of this one's.
         """
         entries_by_name: dict[str, list[Entry]] = {}
-        for entry in self._newest_first(of_all=True):
+        for entry in self._latest_first(of_all=True):
             entries_by_name.setdefault(entry["hostname"], []).append(entry)
         found = []
         for name, entries in entries_by_name.items():
@@ -76,7 +100,8 @@ class OwnBackups(Restic):
                 found += self._candidates(entries)
             elif any(_member_of(entry) in self._identity.members for entry in entries):
                 found += [other for other in self._candidates(entries) if self._identity.is_same(other.identity)]
-        return sorted(found, key=lambda candidate: candidate.last, reverse=True)
+        now = time.time()
+        return sorted(found, key=lambda each: (not is_in_future(each.last, now), each.last), reverse=True)
 
     @property
     def remedy(self) -> str:
@@ -84,7 +109,7 @@ class OwnBackups(Restic):
         return f"Add the ID of one: {self._option}"
 
     def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
-        found = self._candidates(self._newest_first())
+        found = self._candidates(self._latest_first())
         owner = owner_among(self._identity, [candidate.identity for candidate in found])
         own = [candidate for candidate in found if owner is not None and is_of(candidate.identity, owner)]
         return own, [candidate for candidate in found if candidate not in own]
@@ -126,52 +151,102 @@ class OwnBackups(Restic):
     def _identified(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
         """Snapshots with the members of their clusters, which only descriptions have. Of each cluster, one is read."""
         read: list[Snapshot] = []
+        now = time.time()
         for entry in newest_first:
             tagged = self._tagged(entry)
             ids = set(known_ids(tagged.ids))
-            same = next((snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)), None)
-            if same is None:
+            of_same = [snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)]
+            same = next(iter(of_same), None)
+            # A snapshot from the future must not stand for its cluster, so the next one is read for its revision.
+            if same is None or not any(tagged.revision or not is_in_future(each.time, now) for each in of_same):
                 read.append(self._described(entry))
                 yield read[-1]
             else:
                 yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
 
-    def fetch(self, directory: str, before: float | None = None) -> Snapshot:
-        """Restore the newest snapshot of the cluster into ``directory``, or the last one ``before`` a time.
+    def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
+        """List the cluster's snapshots, the newest state first. With a time, list the snapshots ``before`` that time,
+        the latest first.
 
-        :raises SnapshotError: there is none, it is not certain which are its own, or restic failed.
+        :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
-        entries = self._newest_first()
-        own = self._own(entries)
-        entry = next((snapshot for snapshot in own if before is None or snapshot.time <= before), None)
-        if entry is None:
+        entries = {entry["id"]: entry for entry in self._latest_first()}
+        own = (_listed(snapshot, entries[snapshot.path]) for snapshot in self._own(list(entries.values())))
+        if before is not None:
+            return (each for each in own if each.snapshot.time <= before)
+        return iter(sort_newest_first(self._comparable(own, entries), _age_of))
+
+    def _comparable(self, own: t.Iterable[Listed], entries: t.Mapping[str, Entry]) -> list[Listed]:
+        """Return the snapshots that may have the newest state.
+
+        Entries of earlier releases only have a revision in their description, and reading a description takes a call
+        of restic. Therefore only the latest of these entries are compared.
+        """
+        found: dict[str, Listed] = {}
+        now, compared = time.time(), 0
+        for each in own:
+            entry = entries[each.snapshot.path]
+            found[entry["id"]] = each
+            if not numbers_in(entry) and not each.snapshot.size:  # only a description has the size
+                with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
+                    found[entry["id"]] = _listed(self._described(entry), entry)
+            compared += not is_in_future(each.snapshot.time, now)
+            if compared == _COMPARED:
+                break
+        ids = {cluster_id for each in found.values() for cluster_id in each.snapshot.ids}
+        with_state = (self._tagged(entry) for entry in entries.values() if numbers_in(entry))
+        for snapshot in of_cluster(ids, with_state):
+            found.setdefault(snapshot.path, _listed(snapshot, entries[snapshot.path]))
+        return list(found.values())
+
+    def fetch(self, directory: str, before: float | None = None) -> Snapshot:
+        """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
+
+        :raises SnapshotError: there is no snapshot, it is not certain which belong to the cluster, or restic failed.
+        """
+        listed = self.list_snapshots(before)
+        newest = next(listed, None)
+        if newest is None:
             when = " from before that time" if before else ""
-            others = [other for other in self._candidates(entries) if before is None or other.first <= before]
+            found = self._candidates(self._latest_first())
+            others = [other for other in found if before is None or other.first <= before]
             text = f"The restic repository has no snapshot of the cluster {self._cluster}{when}."
             text += f" It has those of {clusters_text(others, time.time())}." if others else ""
             raise SnapshotError(text, remedy=self.remedy if others else "")
-        self._restore(entry.path, directory)
+        if before is None:
+            same = (each.snapshot for each in listed if each.snapshot.ids[:1] == newest.snapshot.ids[:1])
+            self.compared += [Compared(each.time, each.revision, each.path) for each in same]
+        return self.fetch_snapshot(newest, directory)
+
+    def fetch_snapshot(self, listed: Listed, directory: str) -> Snapshot:
+        """Restore a snapshot into ``directory``.
+
+        :raises SnapshotError: restic failed, or the entry has no snapshot.
+        """
+        self._restore(listed.snapshot.path, directory)
         for folder, _folders, _files in os.walk(directory):
             for snapshot in snapshots(folder):
                 return snapshot
-        raise SnapshotError("The newest entry of the restic repository has no snapshot of etcd.")
+        raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
 
-    def fetch_logs(self, directory: str, ids: t.Collection[str]) -> t.Iterator[None]:
-        """Restore the newest archived log of each member into ``directory``, the one that was stored last first.
+    def fetch_logs(self, directory: str, ids: t.Sequence[str], moment: float | None = None) -> t.Iterator[str]:
+        """Restore the WAL archives that may have a moment, by default the latest state. The best archive comes first.
 
-        Those of other clusters than the one with these IDs are left out, unless a released version has stored them.
+        Each archive gets its own directory below ``directory``, because the pieces of two timelines have the same
+        numbers. Yield the backup directory in it. Archives of clusters with other IDs are left out.
         """
-        entries = self._listed(*self._logs)
-        newest_by_member: dict[tuple[str, ...], str] = {}
-        for entry in sorted(entries, key=lambda entry: epoch_of(entry["time"])):
-            owner = self._tagged(entry).ids
-            if not owner or not set(owner).isdisjoint(ids):
-                member = tuple(sorted(tag for tag in entry["tags"] if not tag.startswith(self._OWNER)))
-                newest_by_member.pop(member, None)
-                newest_by_member[member] = entry["id"]
-        for entry_id in reversed(list(newest_by_member.values())):
-            self._restore(entry_id, directory)
-            yield
+        logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
+        chosen = logs_to_read(logs, moment, time.time())
+        same = (log for log in chosen if log.ids[:1] == tuple(ids[:1]))
+        self.compared += [Compared(log.until, log.end.revision, log.id, is_log=True) for log in same if log.end]
+        os.makedirs(directory, exist_ok=True)
+        for log in chosen:
+            yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
+
+    def _fetch_log(self, log: StoredLog, directory: str) -> str:
+        self._restore(log.id, directory)
+        archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
+        return next(archives, directory)
 
     def _restore(self, entry: str, directory: str) -> None:
         """:raises Refused: a member on the same disk would have no space left."""
@@ -183,6 +258,15 @@ class OwnBackups(Restic):
             require_plain_tree(directory)  # any host that shares the repository can have stored links
         except UnsafePathError as error:
             raise SnapshotError(f"The entry {entry[:8]} of the restic repository is not a backup: {error}.") from None
+
+
+def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
+    numbers = numbers_in(entry)[: len(RaftState._fields)]
+    return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
+
+
+def _age_of(listed: Listed) -> Age:
+    return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
 
 
 def _member_of(entry: Entry) -> str:

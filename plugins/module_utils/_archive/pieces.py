@@ -282,19 +282,30 @@ def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float],
     return tuple(merged)
 
 
-def outdated(chain: Chain, snapshots: t.Iterable[Snapshot], now: float) -> tuple[Piece, ...]:
+def outdated(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
     """The pieces that no snapshot needs any more. A chain that still grows may be waiting for its first snapshot."""
     if chain.is_whole and now - chain.pieces[0].until < _GROWING:
         return ()
-    base = first_base(chain, snapshots)
+    base = first_base(chain, taken)
     if base is None:
         return () if now - chain.pieces[-1].until < _GROWING else chain.pieces
+    # A snapshot from a clock that was behind looks like the oldest snapshot, so the lowest revision counts, too.
+    until = chain.pieces[-1].until
+    by_revision = sorted(
+        (each for each in taken if each.revision and each.time <= until), key=lambda each: each.revision
+    )
+    lowest = next((snapshot for snapshot in by_revision if is_base(snapshot, chain)), base)
+    first = min(_first_kept(base, chain), _first_kept(lowest, chain))
+    return tuple(piece for piece in chain.pieces if piece.number < first)
+
+
+def _first_kept(base: Snapshot, chain: Chain) -> int:
+    """Return the number of the first piece that has to stay for a snapshot."""
     # One more piece is kept, as its last index shows where the next one begins.
     first = _needed_for_base(base, chain)[0].number - 1
     # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
     with_raft_snapshot = raft_before(chain.pieces, _index_of_base(base, chain))
-    first = first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
-    return tuple(piece for piece in chain.pieces if piece.number < first)
+    return first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
 
 
 def intact(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: float) -> tuple[Chain, ...]:

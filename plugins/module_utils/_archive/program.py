@@ -20,6 +20,7 @@ import contextlib
 import errno
 import itertools
 import json
+import math
 import os
 import signal
 import subprocess
@@ -60,6 +61,8 @@ from .pieces import (
     restorable,
     write_piece,
 )
+from .stored_logs import store_archive
+from .timeline import find_present_chain
 
 _LOOK = 0.05  # seconds between looks at the log, by which a moment may be late
 _LARGE = 16 << 20  # bytes of records after which a piece is written early
@@ -117,9 +120,14 @@ class Archive:
         self._is_last_empty = False
         self.until = clock()
         own = [chain for chain in chains(backups, cluster) if chain.member_id == self.member_id]
-        if not own or not self._continue(own[-1]):
+        present = find_present_chain(own, log)
+        if present is None or not self._continue(present):
             self._begin(directory_of(backups, cluster))
         self._clear()
+
+    def is_writing(self, chain: Chain) -> bool:
+        """Return whether new pieces are added to the directory of this chain."""
+        return os.path.dirname(os.path.dirname(chain.pieces[-1].path)) == self._chain
 
     def _begin(self, directory: str) -> None:
         names = (chain_name(self.until + later, self.member_id, self.cluster_id) for later in itertools.count())
@@ -349,6 +357,7 @@ def report(config: Config, current: Archive) -> list[Chain]:
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
+    own.sort(key=lambda chain: (current.is_writing(chain), chain.pieces[-1].number if current.is_writing(chain) else 0))
     spans = restorable(own, snapshots(backups, cluster))
     until = own[-1].pieces[-1].until if own else 0
     values = {
@@ -372,16 +381,13 @@ def keep(config: Config, member_id: str) -> str:
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     make_directory(backups)
-    taken = snapshots(backups)  # of all clusters: the names of some only differ in characters that no file has
     now = time.time()
-    all_chains = chains(backups, cluster)
-    cluster_ids = {chain.cluster_id for chain in all_chains}
-    for chain in (*all_chains, *former_chains(backups, cluster, cluster_ids)):
-        remove(outdated(chain, taken, now))
-    remove(replaced(backups, cluster, now - _REPLACED))
-    own = [chain for chain in all_chains if chain.member_id == member_id]
+    own = [chain for chain in remove_outdated(config, now) if chain.member_id == member_id]
     if not own:
         return ""
+    with contextlib.suppress(SnapshotError):  # the member has lost its data
+        present = find_present_chain(own, config.places[0])
+        own.sort(key=lambda chain: chain is present)
     repository = Restic(cluster, os.environ) if names_repository(os.environ) else None
     needs_base = not has_base(config, own[-1], stored=repository is not None)
     if not needs_base and not repository:
@@ -395,10 +401,30 @@ def keep(config: Config, member_id: str) -> str:
     if repository:
         directory = directory_of(backups, cluster)
         note = note_of(backups, cluster, config.values["config_dir"])
+        expired_before = _expired_before(config, now) if turn % _FORGET == 0 else None
         with storing(repository, programs, note, metrics=config.values):
-            repository.store_log(directory, member_id, seen.ids, forget=turn % _FORGET == 0)
+            message = store_archive(repository, directory, own, seen.ids, expired_before=expired_before)
+        done = "\n".join(filter(None, (done, message)))
         write_whole(os.path.join(directory, _STORED + member_id), "", 0o644)  # its time is reported
     return done
+
+
+def _expired_before(config: Config, now: float) -> float:
+    """Return the time before which no backups are kept. The oldest snapshot guards against a clock that is ahead."""
+    taken = snapshots(config.values["directory"], config.values["cluster"])
+    return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
+
+
+def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
+    """Remove the pieces that no snapshot needs. Return the cluster's chains as they were before."""
+    cluster, backups = config.values["cluster"], config.values["directory"]
+    taken = snapshots(backups)  # of all clusters: the names of some only differ in characters that no file has
+    all_chains = chains(backups, cluster)
+    cluster_ids = {chain.cluster_id for chain in all_chains}
+    for chain in (*all_chains, *former_chains(backups, cluster, cluster_ids)):
+        remove(outdated(chain, taken, now))
+    remove(replaced(backups, cluster, now - _REPLACED))
+    return all_chains
 
 
 def remove(pieces: t.Iterable[Piece]) -> None:
@@ -433,6 +459,8 @@ def main(arguments: t.Sequence[str]) -> None:
         archive_always(config, stopping)
     except (SnapshotError, OSError) as failure:
         raise SystemExit(str(failure)) from None
+    except KeyboardInterrupt:  # systemd stops the units with SIGINT
+        raise SystemExit(f"Stopped during the subcommand {task}.") from None
 
 
 def archive_always(config: Config, stopping: threading.Event) -> None:
@@ -441,7 +469,7 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
         when it started, so systemd has to start the unit again.
     """
-    told, pause = "", 0.0
+    told, pause, cleaned = "", 0.0, -math.inf
     while not stopping.is_set():
         began = time.monotonic()
         try:
@@ -449,6 +477,9 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
         except (Gap, SnapshotError, OSError) as error:
             if isinstance(error, OSError) and error.errno == errno.EROFS:
                 raise
+            if isinstance(error, SnapshotError) and error.remedy == SHORTEN and began - cleaned > _TURN:
+                cleaned = began  # otherwise only `keep` removes pieces, and it only runs after a piece was written
+                remove_outdated(config, time.time())
             text = f"The log is archived anew, since {error}." if isinstance(error, Gap) else str(error)
             has_worked = time.monotonic() - began > _RETRY
             if text != told or has_worked:

@@ -13,8 +13,10 @@ import typing as t
 
 from .._identity import Identity, known_ids, peer_addresses
 from .._snapshot.files import Snapshot, SnapshotError, of_cluster, plain_name, snapshots
+from .._snapshot.order import Age, read_state, sort_newest_first
 from .growth import entries
 from .pieces import Chain, Piece, chains_by_name, reached_at, read_piece, revisions_at
+from .timeline import read_end
 
 # --- What a directory has of each cluster with a name. Its ID tells a cluster from others, whatever they are called ---
 
@@ -22,7 +24,10 @@ _RENAMING = 3600.0  # seconds in which all members get the new name
 
 
 class Kept(t.NamedTuple):
-    """The archived log of a cluster, the newest chain last, and its snapshots, the newest first."""
+    """The archived log of a cluster, the newest chain last, and its snapshots, the newest first.
+
+    Both are ordered by the cluster's state and not by their timestamps, see ``_snapshot.order``.
+    """
 
     chains: tuple[Chain, ...]
     snapshots: tuple[Snapshot, ...]
@@ -90,11 +95,16 @@ def _under_any_name(
     )
 
 
-def _sorted(chains: t.Iterable[Chain], taken: t.Iterable[Snapshot]) -> Kept:
-    return Kept(
-        tuple(sorted(chains, key=lambda chain: chain.pieces[-1].until)),
-        tuple(sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)),
-    )
+def _sorted(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
+    newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
+    if len(chains) > 1:
+        ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
+
+        def age_of(chain: Chain) -> Age:
+            return Age(ids.get(chain.cluster_id, (chain.cluster_id,)), read_end(chain), chain.pieces[-1].until)
+
+        chains = sort_newest_first(chains, age_of)[::-1]
+    return Kept(tuple(chains), tuple(newest_first))
 
 
 # --- How much a member had at a moment, from its archived log. That of all members is compared before a restore ---
@@ -121,7 +131,7 @@ def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
     begun = [chain.pieces for chain in all_chains if chain.pieces[0].until <= moment]
     with contextlib.suppress(SnapshotError):
         if begun:
-            pieces = begun[-1]
+            pieces = next((each for each in reversed(begun) if moment <= each[-1].until), begun[-1])
             index = reached_at(pieces, moment)
             lowest, highest = revisions_at(pieces, index)
             highest = highest if moment <= pieces[-1].until else 0  # more may not be archived yet

@@ -31,7 +31,10 @@ if t.TYPE_CHECKING:
     from .programs import Programs
 
 KEYS = "/quorum.etcd/repositories/"
-_REMEDY = f"To begin another one on purpose, run restic init, and then etcdctl del --prefix {KEYS}"
+_ACCEPT = f"etcdctl del --prefix {KEYS} on a member"
+_BRING_BACK = "Mount or restore the cluster's repository, or correct the place."
+_IF_MISSING = f"{_BRING_BACK} To begin a new repository on purpose, run restic init, and then {_ACCEPT}."
+_IF_OTHER = f"{_BRING_BACK} To use this repository from now on, run {_ACCEPT}."
 _ELSEWHERE = "Correct the place. To begin another one there on purpose, run restic init."
 _KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
 _REPOSITORY_ID = re.compile("[0-9a-f]{64}")
@@ -71,7 +74,9 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
     if names_repository(environment) and program_path("restic", environment.get("PATH")):
         try:
             repository = Restic(config["cluster"], environment, silence=_LOOK)
-            verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
+            exists = verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
+            if exists and not check_mode:
+                repository.verify_writable()
         except SnapshotError as error:
             problem = "" if Restic.OTHER_KEY.search(str(error)) else str(error)  # several hosts are creating it
     if not check_mode:
@@ -129,7 +134,7 @@ def verify(
     if remembered not in ("", present) and not new:
         if present == used:
             return present
-        raise SnapshotError(f"{location} has another restic repository than before: {present[:8]}. {_REMEDY}")
+        raise SnapshotError(f"{location} has another restic repository than before: {present[:8]}. {_IF_OTHER}")
     if present != remembered and known is not None and not looks:
         with contextlib.suppress(SnapshotError):  # such as while the database is full
             programs.ask("put", key, present)
@@ -143,7 +148,7 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
         others = ", ".join(sorted(identity[:8] for identity in known.values()))
         text = f"There is no restic repository at {location}, and the cluster has one at another place ({others})"
         return f"{text}: {reason} {_ELSEWHERE}"
-    return f"The cluster's restic repository was not found at {location}: {reason} {_REMEDY}"
+    return f"The cluster's restic repository was not found at {location}: {reason} {_IF_MISSING}"
 
 
 def _remembered(programs: Programs) -> dict[str, str] | None:

@@ -25,6 +25,7 @@ import time
 import typing as t
 
 from .files import RepositoryMissing, Snapshot, SnapshotError, least_kept, of_cluster
+from .order import CLOCK_SKEW_SECONDS, read_state
 from .programs import program_path, reason_of
 from .progress import run
 from .unprivileged import end_with_parent
@@ -33,6 +34,28 @@ _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
 _DAY = 86400.0
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
 _MACHINE = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # copies of a machine differ in the second one
+_OWNER = "cluster="  # begins a tag for each ID of the cluster; the first releases have none
+# Begins an exclude pattern that matches no file, and that `restic snapshots` lists. A tag that differs for each entry
+# would make `restic forget --group-by host,tags` keep all entries.
+_NUMBERS = "quorum.etcd.state="
+_NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
+
+Entry = t.Mapping[str, t.Any]
+
+
+def ids_in(entry: Entry) -> tuple[str, ...]:
+    """Return the cluster IDs in the tags of an entry, the last ID first."""
+    return tuple(tag[len(_OWNER) :] for tag in entry.get("tags") or () if tag.startswith(_OWNER))
+
+
+def numbers_in(entry: Entry) -> tuple[int, ...]:
+    """Return the numbers that were stored with an entry: for a snapshot, its ``RaftState``."""
+    matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
+    return next((tuple(map(int, match[1].split("_"))) for match in matches), ())
+
+
+def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
+    return ["--exclude", _NUMBERS + "_".join(map(str, numbers))] if numbers else []
 
 
 def names_repository(environment: t.Mapping[str, t.Any]) -> bool:
@@ -50,9 +73,14 @@ class Restic:
     """
 
     _TAG, _LOG = "quorum.etcd", "quorum.etcd.log"
-    _OWNER = "cluster="  # begins a tag for each ID of the cluster; released versions have none
     _MISSING = 10  # exit code since restic 0.17, before it there is only the question
     _QUESTION = "Is there a repository at the following location?"
+    # What the back ends answer for a missing file: local, sftp, rest and rclone, S3, Azure, Google, Swift and B2.
+    _NOT_FOUND = re.compile(
+        r"no such file or directory|(?:file|<config/>|specified (?:key|bucket|blob|container)) does not exist"
+        r"|NoSuch(?:Key|Bucket)|(?:Blob|Container)NotFound|(?:object|bucket) doesn't exist|(?:Object|404) Not Found"
+        r"|b2_\w+: 404"
+    )
     _LOCKED = "already locked"
     _HOLDER = re.compile(r"already locked.* PID (\d+) on (\S+) by (?:.*\n)*storage ID (\w+)")
     _STALE = re.compile(r"\((\d+h|[345]\dm)[^)]* ago\)")  # restic renews its locks every five minutes
@@ -103,11 +131,21 @@ class Restic:
         :raises SnapshotError: it cannot be opened.
         """
         code, out, problem = self._open()
-        if code == self._MISSING or (self._QUESTION in problem and not self._tells_missing()):
+        reason, question, _place = problem.partition(self._QUESTION)
+        if code == self._MISSING or (question and self._NOT_FOUND.search(reason) and not self._tells_missing()):
             raise RepositoryMissing(self._reason(problem, code))
         if code:
             raise self._failure("The restic repository cannot be opened", problem, code)
         return str(content(out)["id"])
+
+    def verify_writable(self) -> None:
+        """Verify that the login may write, by creating and removing a lock.
+
+        :raises SnapshotError: restic cannot create the lock, and not because of another lock.
+        """
+        code, _out, problem = self._run("cat", "config")
+        if code and self._LOCKED not in problem:
+            raise self._failure("The restic repository cannot be written to", problem, code)
 
     def _tells_missing(self) -> bool:
         """Whether the exit code tells that there is no repository. restic 0.17 and 0.18 ask all the same."""
@@ -145,7 +183,8 @@ class Restic:
 
         :raises SnapshotError: restic failed to add it.
         """
-        self._call("backup", *self._named, *self._owned(snapshot.ids), snapshot.path, f"{snapshot.path}.json")
+        options = (*self._named, *self._owned(snapshot.ids), *_numbers_option(read_state(snapshot)))
+        self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
         if not keep:
             return None
         try:
@@ -154,7 +193,8 @@ class Restic:
             return f"Old snapshots stay in the repository: {error}"
 
     def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
-        entries = self._newest_first()
+        # Entries from a clock that was ahead stay, and must not count as today's entries.
+        entries = [entry for entry in self._latest_first() if _taken(entry) <= newest.time + CLOCK_SKEW_SECONDS]
         own = list(of_cluster(newest.ids, map(self._tagged, entries)))
         until = newest.time - keep
         days = {int(stored.time // _DAY) for stored in own[:2]}
@@ -164,39 +204,52 @@ class Restic:
         least = least_kept([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
         if old:
-            self._call("forget", "--prune", *old)
+            self._call("forget", *old)
+            # restic 0.17 and 0.18 exit with 0 if they cannot remove a snapshot, and --prune would go on all the same.
+            left = {entry["id"] for entry in self._latest_first()}.intersection(old)
+            if left:
+                raise SnapshotError(f"restic forget has not removed {len(left)} of {len(old)} snapshots.")
+            self._call("prune")
         return ""
 
-    def store_log(self, directory: str, member: str, ids: t.Iterable[str], *, forget: bool) -> None:
-        """Add the archived log of a member, all that it has. ``ids`` are those of its cluster. Each entry replaces the
-        former ones of the member, which are forgotten with ``forget``.
+    def store_log(
+        self, directory: str, member: str, ids: t.Iterable[str], *, timeline: str = "", numbers: t.Sequence[int] = ()
+    ) -> None:
+        """Add the whole WAL archive of a member. ``ids`` are the IDs of its cluster, and ``timeline`` is a tag.
 
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
-        self._call("backup", *self._logs, "--tag", member, *self._owned(ids), directory)
-        if forget:
-            of_member = ("--host", self._cluster, "--tag", f"{self._LOG},{member}")
-            # If others have locked it, then another time: a large snapshot takes hours, and the log grows meanwhile.
-            self._run("forget", *of_member, "--group-by=host", "--keep-last=1")
+        tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
+        self._call("backup", *self._logs, *tags, *self._owned(ids), *_numbers_option(numbers), directory)
 
-    def _newest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
-        """The snapshots of all clusters with the name, or ``of_all`` in the repository."""
+    def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
+        """List the WAL archives of a member, or of all clusters with the name."""
+        return self._listed("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
+
+    def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
+        """Forget WAL archives, unless the repository is locked: a large snapshot takes hours, and the WAL grows."""
+        if entry_ids:
+            self._run("forget", *entry_ids)
+
+    def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
+        """List the snapshots of all clusters with the name, or ``of_all`` names, by their timestamps."""
         return sorted(self._listed(*(("--tag", self._TAG) if of_all else self._named)), key=_taken, reverse=True)
 
     def _listed(self, *of: str) -> list[dict[str, t.Any]]:
         return content(self._call("snapshots", "--json", "--no-lock", *of)) or []
 
     def _owned(self, ids: t.Iterable[str]) -> list[str]:
-        return [word for cluster_id in ids for word in ("--tag", f"{self._OWNER}{cluster_id}")]
+        return [word for cluster_id in ids for word in ("--tag", f"{_OWNER}{cluster_id}")]
 
     def _tagged(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
-        """The ID of an entry, as a path, with the time and the IDs of the cluster that its name and its tags have.
+        """Describe an entry with what the list of entries has. The path is the ID of the entry.
 
-        The snapshot was taken in the second before that time.
+        The snapshot was taken in the second before the time in the result.
         """
-        tags = entry.get("tags") or ()
-        ids = [tag[len(self._OWNER) :] for tag in tags if tag.startswith(self._OWNER)]
-        return Snapshot(entry["id"], self._cluster, "", "", "", 0, _taken(entry) + 1, 0, former_ids=ids)
+        revision = next(iter(numbers_in(entry)), 0)
+        return Snapshot(
+            entry["id"], self._cluster, "", "", "", revision, _taken(entry) + 1, 0, former_ids=ids_in(entry)
+        )
 
     def _known(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
         """The same of an entry that a released version has stored, from its description if that is to be ``read``."""
@@ -251,6 +304,10 @@ class Restic:
         """What restic says, without secrets."""
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
         reason = reason_of("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
+        # The last line may only name the step that failed. The back end's answer is in the lines about retries.
+        answer = next(reversed(self._RETRIED.findall(problem)), "").strip().rstrip(".")
+        if answer not in reason and self._LOCKED not in reason:
+            reason = f"{reason.rstrip('.')}: {answer}."
         secrets = [value for name, value in self._environment.items() if value and self._SECRET.search(name)]
         for secret in secrets:
             reason = re.sub(rf"(?<![\w/.-]){re.escape(secret)}(?![\w/-]|\.\w)", "***", reason)

@@ -9,6 +9,8 @@
 
 from __future__ import annotations
 
+import tempfile
+import types
 import typing as t
 from pathlib import Path
 
@@ -32,7 +34,7 @@ class Repository:
         path.write_bytes(b"x")
         return Snapshot(str(path), "etcd", "c", "n1", "3.6.16", 7, 5.0, 1, proven=True)
 
-    def fetch_logs(self, _directory: str, _ids: t.Sequence[str]) -> t.Iterator[None]:
+    def fetch_logs(self, _directory: str, _ids: t.Sequence[str], _moment: float | None) -> t.Iterator[str]:
         raise SnapshotError("restic restore failed: no space left on device.")
 
 
@@ -50,8 +52,9 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
     """That of a new cluster needs no snapshot. If nothing archives it any more, it may be days older."""
     repository: t.Any = Repository()
     made = Snapshot("", "etcd", "c", "n1", "3.6.16", 3, 2.0, 1)
-    monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [None], raising=False)
-    monkeypatch.setattr(f"{stored_moment.__module__}.snapshot_of_moment", lambda *_arguments, **_ids: made)
+    monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
+    monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4))
+    monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
     restored = stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
     assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")
 
@@ -67,7 +70,7 @@ def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.Monke
     former = Chain("m1", "c1", (Piece("", 0, 10.0, 5, 0), Piece("", 1, 20.0, 9)))
     present = Chain("m2", "c2", (Piece("", 0, 30.0, 5, 3), Piece("", 1, 40.0, 9)))
 
-    monkeypatch.setattr(_moment, "raft_index", lambda _path: 6)
+    monkeypatch.setattr(_moment, "raft_index", lambda path: 12 if path == "at 50.0" else 6)
 
     def chosen(*times: float) -> str | None:
         taken = [Snapshot(f"at {moment}", "etcd", "c2", "n1", "3.6.16", 7, moment, 1) for moment in times]

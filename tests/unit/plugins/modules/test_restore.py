@@ -247,6 +247,24 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
     )
 
 
+def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
+    """The member's data was reset to an older copy, and its backups were not."""
+    furthest = Snapshot("", "etcd", "", "n1", "3.6.16", 900, 600.5, 0)
+    restore.verify_timeline(furthest, 601.0, 3600.0)
+
+    def named(text: str, since: float, until: float) -> None:
+        """A moment that somebody names is not verified, and must be in the archive."""
+        assert since <= t.cast("float", moment_of(text)) <= until
+
+    tried(
+        "modules/restore.py",
+        "Choose a state: -e etcd_restore=1970-01-01T00:10:00Z, or -e etcd_restore=1970-01-01T00:59:59Z.",
+        lambda: restore.verify_timeline(furthest, 3599.0, 3600.0),
+        lambda: named("1970-01-01T00:10:00Z", 600, 600.5),
+        lambda: named("1970-01-01T00:59:59Z", 3599, 3599),
+    )
+
+
 def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def make(**environment: str) -> t.Any:
         spec = restore.argument_spec()["argument_spec"]

@@ -176,6 +176,24 @@ def test_a_snapshot_from_the_future_is_not_the_latest() -> None:
     assert find_source("latest", "etcd", hosts, "").host == "etcd1", "it is the only one"
 
 
+@pytest.mark.parametrize("taken", [9900.0, 5.0], ids=["a little ahead", "behind"])
+def test_the_latest_snapshot_has_the_highest_revision(taken: float) -> None:
+    """The other snapshot has a later time, which is not in the future."""
+    hosts = observed_with(etcd1=((1000.0, 2000.0),), etcd2=((3000.0, 4000.0),))
+    for host, time, revision in (("etcd1", taken + 50, 7), ("etcd2", taken, 8)):
+        backup = dataclasses.replace(hosts[host].backup, moments=(), time=time, revision=revision)
+        hosts[host] = dataclasses.replace(hosts[host], backup=backup)
+    assert find_source("latest", "etcd", hosts, "").host == "etcd2"
+
+
+@pytest.mark.parametrize(("taken", "revision", "kind"), [(1e9, 9, "moment"), (3000.0, 9, "moment"), (5.0, 5, "file")])
+def test_revisions_decide_between_a_snapshot_and_an_archive(taken: float, revision: int, kind: str) -> None:
+    hosts = observed_with(etcd1=((1000.0, 2000.0),))
+    backup = dataclasses.replace(hosts["etcd1"].backup, time=taken, revision=7, revisions=(revision, 0))
+    hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], backup=backup)
+    assert find_source("latest", "etcd", hosts, "").kind == kind
+
+
 def test_a_moment_in_the_repository() -> None:
     hosts = observed_with(etcd1=((1000.0, 2000.0),))
     source = find_source("restic@1970-01-01 01:10 UTC", "etcd", hosts, "")
@@ -258,11 +276,11 @@ def test_a_cluster_that_was_made_anew_on_purpose_is_restored_as_ever(tmp_path: P
     assert "also backups of etcd (105700, etcd1, n1), 25 h old, revision 7. To choose one" in source.text
 
 
-def test_the_only_copy_of_a_released_version_is_taken_whatever_its_member_was_called(tmp_path: Path) -> None:
-    """It names only one member, and has no addresses."""
+@pytest.mark.parametrize("members", [{}, {"old1": ["http://10.0.0.1:2380"]}], ids=["of a released version", ""])
+def test_the_only_cluster_is_taken_whatever_its_members_were_called(tmp_path: Path, members: dict[str, t.Any]) -> None:
     hosts = observed_with(etcd1=())
     known = {"addresses": ("10.0.9.1:2380",), "members": ("new1",)}
-    copies(tmp_path, 2000.0, cluster_id="aaaaaa", member="old1")
+    copies(tmp_path, 2000.0, cluster_id="aaaaaa", member="old1", members=members)
     source = find_source("latest", "etcd", hosts, str(tmp_path), **known)
     assert (source.time, "of the cluster etcd (aaaaaa, old1)" in source.text) == (2000.0, True)
     copies(tmp_path, 3000.0, cluster_id="bbbbbb", member="other1")
@@ -287,6 +305,18 @@ def test_the_longest_log_that_is_left_may_be_that_of_another_cluster() -> None:
         find_source("survivors", "etcd", hosts, "", ids=("aaaaaa",))
     chosen = find_source("survivors@aaaaaa", "etcd", hosts, "", ids=("bbbbbb",))
     assert (chosen.kind, chosen.host, chosen.former_ids) == ("data", "etcd1", ("aaaaaa",))
+
+
+def test_the_last_restore_is_known_by_its_ids_and_not_by_its_time() -> None:
+    """The clock was ahead during the first restore, and etcd1 was away during the second."""
+    first = {"cluster_id": "bbbbbb", "last_index": 900, "restored": 10**10, "former_ids": ("aaaaaa",)}
+    second = {"cluster_id": "cccccc", "last_index": 5, "restored": 7, "former_ids": ("bbbbbb", "aaaaaa")}
+    assert find_source("survivors", "etcd", hosts_with(etcd1=first, etcd2=second), "").host == "etcd2"
+    hosts = observed_with(etcd1=((1000.0, 9990.0),), etcd2=((1000.0, 9990.0),))
+    for host, each in hosts_with(etcd1=first, etcd2=second).items():
+        backup = dataclasses.replace(hosts[host].backup, reached=each.data.last_index)
+        hosts[host] = dataclasses.replace(hosts[host], data=each.data, backup=backup)
+    assert find_source("latest", "etcd", hosts, "").host == "etcd2"
 
 
 def test_what_a_killed_restore_has_only_prepared_is_not_what_survived() -> None:

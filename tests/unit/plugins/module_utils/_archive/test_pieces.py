@@ -101,6 +101,12 @@ def test_what_no_snapshot_needs_is_removed() -> None:
     assert outdated(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
 
 
+def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(f"{outdated.__module__}.raft_index", lambda _path: 190)
+    behind = dataclasses.replace(snapshot(-1e6), revision=99)
+    assert outdated(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
+
+
 def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
     """A restored cluster begins with a raft snapshot, and may get its first write much later."""
     idle = chain(piece(0, 90, 90), piece(1, 90), piece(2, 120))

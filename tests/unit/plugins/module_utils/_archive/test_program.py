@@ -50,6 +50,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._archive.te
     segment,
     write,
 )
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 class Member:
@@ -108,6 +109,20 @@ def test_a_log_that_was_cut_off_begins_a_new_chain(member: Member) -> None:
     member.grow(1)
     member.archive()
     assert [chain.pieces[0].number for chain in member.chains()] == [0, 0]
+
+
+def test_a_chain_from_the_future_is_not_the_present_one(member: Member, tmp_path: Path) -> None:
+    """The clock was ahead until a crash. Later chains go on after a restart, and the metrics report them."""
+    member.skip(1e6)
+    member.archive()
+    member.skip(-1e6)
+    member.last = 0
+    member.grow(1)
+    member.archive()
+    own = member.open()
+    member.archive(own)
+    assert len(member.chains()) == 2
+    assert report(config(member, tmp_path), own)[-1].pieces[-1].until == own.until
 
 
 def test_what_was_written_while_nothing_read_the_log_has_no_time(member: Member) -> None:
@@ -216,13 +231,14 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     (member.backups / "a.db").write_bytes(b"x")
     (member.backups / "a.db.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     configured = config(member, tmp_path)
-    configured.values["config_dir"] = str(tmp_path)
+    configured.values.update(config_dir=str(tmp_path), keep=3600)
     monkeypatch.setenv("RESTIC_REPOSITORY", repository)
     replaced_names = {
         name: mock.MagicMock() for name in ("Cluster", "Restic", "storing", "scheduled_programs", "back_up")
     }
     for name, replacement in replaced_names.items():
         monkeypatch.setattr(f"{keep.__module__}.{name}", replacement)
+    replaced_names["back_up"].return_value = "taken"
     replaced_names["Cluster"].return_value.voters = 1
     keep(configured, chain.member_id)
     assert replaced_names["back_up"].call_count == taken
@@ -287,6 +303,47 @@ def test_space_is_left_for_etcd(member: Member, tmp_path: Path, monkeypatch: pyt
     assert 'log_archive_until_timestamp_seconds{cluster="etcd",cluster_id="f1"} 0\n' in metrics.read_text(), (
         "an alert fires"
     )
+
+
+def test_old_pieces_are_removed_while_there_is_no_space(
+    member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The remedy is a shorter etcd_backup_keep, which removes the snapshots that need these pieces."""
+    member.archive()
+    (old,) = member.chains()[0].pieces
+    configured, stopping, added = config(member, tmp_path), threading.Event(), [0]
+    monkeypatch.setattr(subprocess, "Popen", mock.Mock())
+    monkeypatch.setattr(stopping, "wait", lambda _seconds: stopping.set() or True)  # type: ignore[func-returns-value]
+
+    def disk_usage(_path: str) -> mock.Mock:
+        return mock.Mock(free=added[0] + ((100 if os.path.exists(old.path) else 300) << 20))
+
+    def without_old_snapshots() -> None:
+        stopping.clear()
+        archive_always(configured, stopping)
+        archive(configured, stopping)
+
+    def free_space() -> None:
+        added[0] = 1 << 30
+        archive(configured, stopping)
+
+    monkeypatch.setattr(shutil, "disk_usage", disk_usage)
+    tried(
+        "module_utils/_archive/program.py",
+        "Free space there, or shorten etcd_backup_keep.",
+        lambda: archive(configured, stopping),
+        without_old_snapshots,
+        free_space,
+    )
+
+
+def test_a_stop_leaves_no_traceback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """systemd sends SIGINT to all processes of the unit."""
+    monkeypatch.setattr(program, "keep", mock.Mock(side_effect=KeyboardInterrupt))
+    (tmp_path / "backup.json").write_text("{}")
+    with pytest.raises(BaseException, match="Stopped during the subcommand keep") as caught:
+        program.main(["keep", str(tmp_path / "backup.json"), "1f"])
+    assert caught.type is SystemExit
 
 
 def test_what_was_read_is_written_at_the_end(member: Member, tmp_path: Path) -> None:

@@ -106,9 +106,7 @@ def test_only_the_first_backup_creates_a_repository(members: list[Member]) -> No
         unmounted = Place("/mnt/nas")
         assert not member.store(unmounted)
         assert not unmounted.id
-        assert (
-            "not found at /mnt/nas: no such file or directory. To begin another one on purpose" in member.noted.problem
-        )
+        assert "not found at /mnt/nas: no such file or directory. Mount or restore" in member.noted.problem
     assert first.store(share)
     assert not first.noted.problem
 
@@ -118,6 +116,7 @@ def test_another_repository_is_not_the_clusters(members: list[Member]) -> None:
     assert members[0].store(Place("/mnt/nas", FIRST_ID))
     assert not members[1].store(Place("/mnt/nas", SECOND_ID))
     assert "another restic repository" in members[1].noted.problem
+    assert "restic init" not in members[1].noted.problem, "it fails where there is a repository"
     members[0].etcd.keys.clear()
     assert members[1].store(Place("/mnt/nas", SECOND_ID)), "on purpose"
 
@@ -200,7 +199,12 @@ def test_a_run_says_what_backups_will_fail_with(
     noted = stored(note_of(config["directory"], "etcd", "etcd"))
     assert (noted.time, "wrong password" in noted.problem) == (0, True), "the status has it, too"
     assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
-    assert problem('echo \'{"id": "a"}\'') == ""
+    opened = 'echo \'{"id": "a"}\''
+    read_only = f"[ \"$3\" = --no-lock ] || {{ echo 'Fatal: Access Denied' >&2; exit 1; }}; {opened}"
+    assert "cannot be written to: Access Denied" in problem(read_only)
+    assert problem(read_only, check_mode=True) == "", "check mode writes no lock"
+    assert problem(read_only.replace("Access Denied", "repository is already locked")) == ""
+    assert problem(opened) == ""
     assert stored(note_of(config["directory"], "etcd", "etcd")) == Stored()
     assert member.store(Place("/former", FIRST_ID))
     assert "the cluster has one at another place" in problem(missing, check_mode=True)

@@ -79,7 +79,7 @@ def test_a_clock_that_is_far_ahead_empties_no_restic_repository(
     program.write_text(f'#!/bin/sh\ncd {tmp_path}\necho "$@" >>calls\n[ "$1" != snapshots ] || cat listed\n')
     program.chmod(0o755)
     Restic("etcd", {}, str(program)).store(write(tmp_path, days[0] * DAY), 7 * DAY)
-    assert f"forget --prune {forgotten}\n" in (tmp_path / "calls").read_text()
+    assert f"forget {forgotten}\n" in (tmp_path / "calls").read_text()
 
 
 def test_a_repository_that_only_grows_is_a_good_one(tmp_path: Path) -> None:
@@ -109,7 +109,9 @@ def test_the_log_does_not_wait_until_a_large_snapshot_is_stored(tmp_path: Path) 
     program = tmp_path / "restic"
     program.write_text("#!/bin/sh\n[ $1 = backup ] || { echo 'Fatal: repository is already locked' >&2; exit 11; }\n")
     program.chmod(0o755)
-    Restic("etcd", {}, str(program)).store_log(str(tmp_path), "m1", ["c1"], forget=True)
+    began = time.monotonic()
+    Restic("etcd", {}, str(program)).forget_logs(["1c0ffee"])
+    assert time.monotonic() < began + 60, "other calls wait for ten minutes"
 
 
 def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
@@ -122,22 +124,49 @@ def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("version", "code", "is_missing"), [("0.14.0", 1, True), ("0.17.3", 1, False), ("0.17.3", 10, True)]
+    ("version", "code", "reason", "is_missing"),
+    [
+        ("0.14.0", 1, "stat /srv/etcd/config: no such file or directory", True),
+        ("0.14.0", 1, "Lstat: file does not exist", True),
+        ("0.14.0", 1, "<config/> does not exist", True),
+        ("0.14.0", 1, "Stat: The specified key does not exist", True),
+        ("0.14.0", 1, "Stat: The specified bucket does not exist", True),
+        ("0.14.0", 1, "Stat: The Access Key Id you provided does not exist in our records", False),
+        ("0.14.0", 1, "Stat: Access Denied", False),
+        ("0.14.0", 1, "dial tcp 127.0.0.1:8404: connect: connection refused", False),
+        ("0.14.0", 1, "x509: certificate signed by unknown authority", False),
+        ("0.17.3", 1, "key has expired", False),
+        ("0.17.3", 10, "repository does not exist", True),
+    ],
 )
 def test_a_repository_that_cannot_be_opened_is_not_missing(
-    tmp_path: Path, version: str, code: int, is_missing: bool
+    tmp_path: Path, version: str, code: int, reason: str, is_missing: bool
 ) -> None:
-    """restic 0.17 and 0.18 ask this after any error. Only the exit code tells."""
+    """restic asks whether there is a repository after any error."""
     program = tmp_path / "restic"
-    question = "Fatal: key has expired\nIs there a repository at the following location?"
+    question = f"Fatal: unable to open config file: {reason}\nIs there a repository at the following location?"
     program.write_text(
         f"#!/bin/sh\n[ $1 != version ] || {{ echo restic {version} compiled with go; exit; }}\n"
         f"echo '{question}' >&2\nexit {code}\n"
     )
     program.chmod(0o755)
-    with pytest.raises(SnapshotError, match="key has expired") as caught:
+    with pytest.raises(SnapshotError, match=reason) as caught:
         Restic("etcd", {}, str(program)).identify()
     assert isinstance(caught.value, RepositoryMissing) == is_missing
+
+
+def test_the_answer_of_the_back_end_is_part_of_the_reason(tmp_path: Path) -> None:
+    """restic 0.14 ends with a stack trace and the step that failed."""
+    (tmp_path / "said").write_text(
+        "Save(<lock/15>) returned error, retrying after 15.39s: client.PutObject: Access Denied for sesame.\n"
+        "restic/internal/backend/s3.(*Backend).Save\n\trestic/internal/backend/s3/s3.go:307\n"
+        "unable to create lock in backend\n"
+    )
+    program = tmp_path / "restic"
+    program.write_text(f"#!/bin/sh\ncat {tmp_path}/said >&2\nexit 1\n")
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match=r"lock in backend: client.PutObject: Access Denied for \*{3}\.$"):
+        Restic("etcd", {"AWS_SECRET_ACCESS_KEY": "sesame"}, str(program)).store(write(tmp_path, 5), 0)
 
 
 def test_a_repository_is_looked_at_once_nobody_else_can_be_creating_it(

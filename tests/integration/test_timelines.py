@@ -127,6 +127,8 @@ def test_both_timelines_are_restored_after_a_reset_to_an_image(
     machine.back_up()
     machine.write(b"lost later", 4)
     before_reset, lost = machine.store_log(), machine.values
+    not_stored = int(time.time()) + 1.1
+    eventually(lambda: time.time() > not_stored + 1, why="a moment after the last upload")
 
     machine.copy_disks(to_image=False)
     machine.values = of_image
@@ -139,8 +141,8 @@ def test_both_timelines_are_restored_after_a_reset_to_an_image(
     assert machine.restored(after_reset) == machine.values, "the last snapshot is of the previous timeline"
     assert machine.restored() == machine.values
     assert machine.restored(before_reset) == lost
-    with pytest.raises(SnapshotError, match="no snapshot of the cluster etcd from before"):
-        machine.restored(before_reset - 3600)
+    with pytest.raises(SnapshotError, match=r"has no log from which .* Any moment can be restored from"):
+        machine.restored(not_stored)
 
 
 def test_a_clock_that_was_ahead_hides_no_writes(machine: Machine, tmp_path: Path) -> None:

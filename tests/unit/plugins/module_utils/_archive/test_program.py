@@ -313,7 +313,10 @@ def test_old_pieces_are_removed_while_there_is_no_space(
     (old,) = member.chains()[0].pieces
     configured, stopping, added = config(member, tmp_path), threading.Event(), [0]
     monkeypatch.setattr(subprocess, "Popen", mock.Mock())
-    monkeypatch.setattr(stopping, "wait", lambda _seconds: stopping.set() or True)  # type: ignore[func-returns-value]
+
+    def wait(_seconds: float) -> bool:
+        stopping.set()
+        return True
 
     def disk_usage(_path: str) -> mock.Mock:
         return mock.Mock(free=added[0] + ((100 if os.path.exists(old.path) else 300) << 20))
@@ -327,6 +330,7 @@ def test_old_pieces_are_removed_while_there_is_no_space(
         added[0] = 1 << 30
         archive(configured, stopping)
 
+    monkeypatch.setattr(stopping, "wait", wait)
     monkeypatch.setattr(shutil, "disk_usage", disk_usage)
     tried(
         "module_utils/_archive/program.py",

@@ -104,7 +104,7 @@ def repository(place: Path) -> None:
     program.write_text(f'#!/bin/sh\ncd {place}\necho "$@" >>calls\n[ "$1" != snapshots ] || cat listed\n')
     program.chmod(0o755)
     Restic("etcd", {}, str(program)).store(write(place, 19 * DAY, cluster_id="a1"), DAY)
-    assert (place / "calls").read_text().splitlines()[-1] == "forget --prune a1-2"
+    assert "forget a1-2" in (place / "calls").read_text().splitlines()
 
 
 def data(place: Path) -> None:

@@ -146,7 +146,7 @@ def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest
     engine.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
     synced: list[Path] = []
-    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(Path(f"/proc/self/fd/{descriptor}").readlink()))
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(Path(f"/proc/self/fd/{descriptor}").resolve()))
     directory = Path(programs.copied_programs("image", str(tmp_path)))
     assert sorted(path.name for path in synced[:3]) == ["etcd", "etcdctl", "etcdutl"]
     assert synced[3:] == [synced[0].parent, directory.parent]

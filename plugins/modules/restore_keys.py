@@ -183,12 +183,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._argspec import ArgumentSpec, backups_spec, connection_of, connection_spec, run_module
 from ..module_utils._client.keys import connected
-from ..module_utils._database.revisions import database_in
 from ..module_utils._instance.schedule import Schedule
 from ..module_utils._keys.restore import NAMED, Restored, Restorer, distinct, text_of
 from ..module_utils._model import RunCommand
 from ..module_utils._moment import snapshot_of_moment
 from ..module_utils._programs import programs_for
+from ..module_utils._snapshot.database import database_in
 from ..module_utils._snapshot.directory import locked
 from ..module_utils._snapshot.files import PARTIAL
 from ..module_utils._snapshot.proof import Cluster

@@ -158,10 +158,11 @@ from ..module_utils._client.client import Client
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._client.key_range import KeyRange
 from ..module_utils._client.keys import connected
-from ..module_utils._database.revisions import by_key, database_in, revisions
+from ..module_utils._database.revisions import by_key, revisions
 from ..module_utils._errors import Unavailable
 from ..module_utils._keys.restore import at_one_revision, walk
 from ..module_utils._keys.usage import Summary, Usage, of_cluster, of_revisions, text_of
+from ..module_utils._snapshot.database import database_in
 from ..module_utils._table import key_text
 
 _OF_SNAPSHOTS = ("revisions", "history")

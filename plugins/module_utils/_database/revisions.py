@@ -16,7 +16,6 @@ import marshal
 import tempfile
 import typing as t
 
-from .._snapshot.files import verify
 from .bolt import Database
 
 _BUCKET = b"key"
@@ -117,17 +116,3 @@ def newest(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]
         last = max(of_key)
         if not last.deleted:
             yield last
-
-
-# --- The database in a snapshot ---
-
-
-@contextlib.contextmanager
-def database_in(path: str) -> t.Iterator[Database]:
-    """The database in a snapshot whose checksum matches.
-
-    :raises SnapshotError: it is damaged, or cannot be read.
-    """
-    verify(path)
-    with contextlib.closing(Database(path)) as database:
-        yield database

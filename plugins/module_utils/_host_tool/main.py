@@ -38,8 +38,10 @@ def main(arguments: t.Sequence[str]) -> int:
 
         return fence.main(arguments[1], arguments[2:])
     if subcommand in ("snapshot", "log", "keep"):
-        from .._archive import program as backup
-
+        try:
+            from .._archive import program as backup
+        except KeyboardInterrupt:  # systemd stops the units with SIGINT
+            raise SystemExit(f"Stopped before the subcommand {subcommand} began.") from None
         backup.main(arguments)
         return 0
     if subcommand == "copy-binaries":

@@ -49,7 +49,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Status,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.order import max_learners
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,

@@ -10,17 +10,18 @@ import posixpath
 import typing as t
 
 from ...module_utils._model import Desired, ObservedHost
-from .refusals import Refusals
+from .messages import Message, PlanNote
+from .refusals import Refusal
 
 # The SELinux types of programs that systemd runs as services; also *_exec_t, which policies give to those of services.
 # It runs others, such as etc_t and lib_t, with its own rights, which are not enough for etcd's data.
 _PROGRAMS = ("bin_t", "usr_t")
 
 
-def refuse_by_policy(refusals: Refusals, desired: Desired, observed: ObservedHost) -> t.Iterator[str]:
-    """Refuse what SELinux would keep from starting, or what would harm others. Yields notes.
+def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
+    """Refuse a start that SELinux would prevent or that would harm other services, and note what fapolicyd needs.
 
-    A program that runs already has shown that it may.
+    A binary that runs already needs no check.
     """
     policy = observed.policy
     if policy is None:
@@ -29,7 +30,7 @@ def refuse_by_policy(refusals: Refusals, desired: Desired, observed: ObservedHos
     if policy.beside_log and desired.deployment in ("docker", "podman"):
         log = log.rstrip("/")
         others = ", ".join(policy.beside_log)
-        refusals.add("log-beside-others", desired.host, directory=posixpath.dirname(log), others=others, log=log)
+        yield Refusal.of("log-beside-others", desired.host, directory=posixpath.dirname(log), others=others, log=log)
     if desired.deployment != "systemd" or (observed.process and observed.process.release == desired.release):
         return
     program = place = posixpath.join(desired.release, "etcd")
@@ -38,11 +39,11 @@ def refuse_by_policy(refusals: Refusals, desired: Desired, observed: ObservedHos
     label = policy.labels.get(place, "bin_t")
     directory = posixpath.dirname(desired.release) if desired.managed_release else desired.release
     if label not in _PROGRAMS and not label.endswith("_exec_t"):
-        refusals.add(
+        yield Refusal.of(
             "program-not-allowed", desired.host, program=program, place=place, label=label, directory=directory
         )
     if policy.trusts and desired.managed_release:
-        yield (
+        yield PlanNote(
             "fapolicyd only lets programs run that it trusts: first run with --tags install, and then, as root on the "
             f"hosts, fapolicyd-cli --file add {directory}/ --trust-file etcd and fapolicyd-cli --update"
         )

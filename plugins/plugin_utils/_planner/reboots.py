@@ -17,7 +17,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import gate, listed_members
 from ...module_utils._model import Member, ObservedHost
-from .base import refuse_several_clusters
+from .cluster_identity import refuse_several_clusters
 from .refusals import PlanRefused, Refusals
 
 ALL = "all"
@@ -232,7 +232,7 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
         if local is not None and local.members and local.status is not None:
             clusters.setdefault(local.status.cluster_id, {})[place.host] = place.name
     if machines and len(clusters) > 1:
-        refuse_several_clusters(refusals, group.title, clusters, (place.observed for place in own))
+        refusals.extend([refuse_several_clusters(group.title, clusters, (place.observed for place in own))])
         return
     members = _members(own)
     formed = [place for place in own if place.observed.data.initialised]

@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._duration import duration_text, moment_text
 from ...module_utils._model import size_text
 from ...module_utils._table import aligned
-from .._planner.operations import MIN_FREE, MIN_SIZE
+from .._planner.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from .._tls.own import SOON
 from .status import HIDDEN, ClusterChange, ClusterStatus, Row
 
@@ -155,7 +155,7 @@ def _never_stored(status: ClusterStatus) -> str:
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:
     """The space of the fullest member, if it deserves attention."""
     space = status.fullest
-    is_loose = space is not None and space.size >= MIN_SIZE and 100 * status.free >= MIN_FREE * space.size
+    is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
     if space is not None and (space.percent >= _FULL or is_loose):
         free = size_text(status.free)
         yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting gives {free} back"

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals impo
 ROOT = Path(__file__).resolve().parents[5]
 PLACES = ("action", "plugin_utils", "plugin_utils/_planner", "plugin_utils/_tls", "plugin_utils/_adoption")
 SOURCES = [path for place in PLACES for path in sorted((ROOT / "plugins" / place).glob("*.py"))]
-# What each refusal of a change of version gets (PlannerBase._version_rules).
+# What each refusal of a change of version gets (version_checks.check_version_changes).
 VERSIONS = {"before", "after", "old", "new"}
 
 
@@ -47,7 +47,7 @@ def test_each_refusal_gets_what_its_texts_need() -> None:
                 places = codes if ast.unparse(call.args[0]) == "code" else [call.args[0]]
                 constants = {getattr(node, "value", "") for place in places for node in ast.walk(place)}
                 values = {keyword.arg for keyword in call.keywords}
-                if ast.unparse(call.func) in {"refuse", "VersionPath"}:
+                if ast.unparse(call.func) == "VersionPath":
                     values |= VERSIONS
                     values |= {ast.literal_eval(key) for each in call.args[1:] for key in getattr(each, "keys", [])}
                 for name in constants & needed.keys():

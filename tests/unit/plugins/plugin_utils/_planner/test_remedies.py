@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import base
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -1208,7 +1208,7 @@ def test_the_advice_of_a_note(name: str) -> None:
 
 
 def test_every_refusal_has_its_remedy_tried() -> None:
-    source = "".join(path.read_text() for path in Path(base.__file__).parent.glob("*.py"))
+    source = "".join(path.read_text() for path in Path(planner.__file__).parent.glob("*.py"))
     written = {
         f"{code}/{name}" if isinstance(case, dict) else code: case if isinstance(case, dict) else entry
         for code, entry in texts().items()

@@ -98,7 +98,7 @@ def test_how_a_full_cluster_gets_space() -> None:
         return {"failed": bool(warned_of), "remedy": remedy}
 
     tried(
-        "plugin_utils/_planner/order.py",
+        "plugin_utils/_planner/alarms.py",
         (
             "space on etcd1 (2.0 GiB of 2.0 GiB): raise quota-backend-bytes in etcd_settings, or compact and "
             "defragment, and run again"

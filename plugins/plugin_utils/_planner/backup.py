@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Choose the member that takes a snapshot: for a backup, and after a change of the minor version. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ...module_utils._model import Desired, Status
+from ...module_utils._version import Version
+from .draft import Draft
+from .messages import refused
+from .plan import BACKUP, CONVERGE, Plan, Step, Turn
+from .refusals import Refusal
+from .view import ClusterView
+
+
+def draft_backup(view: ClusterView) -> Draft:
+    """Draft a snapshot by one healthy voter, preferably a follower.
+
+    :raises PlanRefused: no voter can write a snapshot.
+    """
+    voters = view.healthy_voters()
+    if not voters:
+        raise refused(view, Refusal.of("no-healthy-member/backup", view.options.cluster))
+    writers = _find_snapshot_writers(view)
+    if not writers:
+        hosts = ", ".join(desired.host for desired, _status in voters)
+        raise refused(view, Refusal.of("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
+    step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot")
+    return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")])
+
+
+def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
+    """End a plan with a backup if backups are scheduled and the last backup is of another minor version.
+
+    A release cannot read the databases of a later release, so after a downgrade every member needs a new backup.
+    """
+    backups = {}
+    for host, observed in view.observed.items():
+        if observed.backup is not None and observed.backup.scheduled:
+            version = Version.parse_or_none(observed.backup.version)
+            if version is not None:
+                backups[host] = (observed.backup, version[:2])
+    desired_minors = {Version.parse(desired.version)[:2] for desired in view.desired}
+    writers = _find_snapshot_writers(view)
+    if not backups or not writers or len(desired_minors) > 1:
+        return plan
+    (minor,) = desired_minors
+    newest, newest_minor = max(backups.values(), key=lambda pair: pair[0].time)
+    hosts = [host for host, (_backup, backup_minor) in backups.items() if backup_minor > minor]
+    if not hosts and newest_minor != minor:
+        hosts = [view.choose_follower(writers)]
+    directory = newest.path.rpartition("/")[0]
+    turns = []
+    for desired in view.desired:
+        if desired.host in hosts:
+            options = {"config_dir": desired.config_dir, "path": directory, "cluster": view.options.cluster}
+            step = Step(desired.host, BACKUP, "takes it", options=options)
+            turns.append(Turn((step,), f"the last backup is not of etcd {'.'.join(map(str, minor))}"))
+    return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan
+
+
+def _find_snapshot_writers(view: ClusterView) -> list[tuple[Desired, Status]]:
+    """Return the healthy voters whose backup directory answers."""
+    hung = {host for host, observed in view.observed.items() if observed.backup and observed.backup.problem}
+    return [(desired, status) for desired, status in view.healthy_voters() if desired.host not in hung]

@@ -1,0 +1,233 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the start of a formed cluster that has lost its quorum. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._cluster.quorum import quorum
+from ...module_utils._model import Desired
+from .bootstrap import has_only_initial_entries
+from .cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
+from .data_directory import check_data_move, describe_loss
+from .draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
+from .last_membership import count_voters, find_last_member_list, find_moved_members, list_members_in_data, log_end
+from .matching import check_copies, match_members
+from .messages import Message, PlanWarning, raise_if_refused, refused, warn_of_absent_hosts
+from .plan import Step, Turn
+from .refusals import Refusal
+from .version_checks import check_version_changes
+from .versions import restart_reason
+from .view import ClusterView
+
+
+def draft_cold_start(view: ClusterView) -> Draft:
+    """Draft the start of the members that have their data.
+
+    :raises PlanRefused: too few members have their data, or these members cannot start as desired.
+    """
+    messages = list(_warn_of_options(view))
+    view, with_data, warnings = _keep_one_cluster(view)
+    messages += warnings
+    size, warnings = count_voters(view)
+    messages += warnings
+    needed = quorum(size)
+    copies, refusals = check_copies(view, find_last_member_list(view) or list_members_in_data(view, with_data))
+    messages += refusals
+    with_data = [desired for desired in with_data if desired.host not in copies]
+
+    moved = find_moved_members(view, with_data)
+    if len(with_data) - len(moved) >= needed:
+        # The members that have moved wait, because the change of the member list needs a quorum.
+        with_data = [desired for desired in with_data if desired.host not in moved]
+        messages += [
+            PlanWarning(f"{host} was last known at {', '.join(urls)}, and follows once the cluster has quorum")
+            for host, urls in moved.items()
+        ]
+        moved = {}
+    for desired in with_data:
+        messages += check_data_move(desired, view.observed[desired.host])
+    raise_if_refused(view, messages)
+
+    first_starts = _make_first_start_steps(view, with_data) if len(with_data) < needed else []
+    messages += warn_of_incomplete_data(view, first_starts)
+    if len(with_data) + len(first_starts) < needed:
+        return _draft_minority_start(view, with_data, size, messages)
+
+    version_paths, found = check_version_changes(view, with_data, has_quorum=False)
+    messages += found
+    raise_if_refused(view, messages)
+    messages += _warn_of_missing_data(view, first_starts)
+    messages += warn_of_absent_hosts(view)
+    if moved and 1 < needed <= len(with_data):
+        turns = _reconnect(view, _choose_first_voters(view, with_data, needed))
+    else:
+        turns, warnings = _start_together(view, with_data, first_starts, needed)
+        messages += warnings
+    return Draft(view, "cold-start", turns, messages, version_paths)
+
+
+def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], list[Message]]:
+    """Return the view without hosts that have another cluster's data, the hosts with this cluster's, and warnings."""
+    with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
+    view = choose_cluster(view, with_data)
+    own = [desired for desired in with_data if cluster_id_on(view, desired.host) == view.cluster_id]
+    view, warnings = leave_other_clusters(view, with_data)
+    view = view.with_desired(desired for desired in view.desired if desired in own or desired not in with_data)
+    return view, own, warnings
+
+
+def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
+    """Warn if this run has restored the quorum before, or if members are named that it cannot change yet."""
+    if view.options.again:
+        yield PlanWarning(
+            "the quorum that this run restored was lost again: check the servers' logs before you run again"
+        )
+    if view.options.remove or view.options.replace:
+        yield PlanWarning("members are only removed or replaced once the cluster has quorum")
+
+
+def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> t.Iterator[Message]:
+    """Warn of the members that stay down because they have no data."""
+    starting = {step.host for step in first_starts}
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        if not observed.data.initialised and desired.host not in starting:
+            yield PlanWarning(f"{describe_loss(desired, observed)}; it stays down until the cluster has quorum")
+
+
+def _start_together(
+    view: ClusterView, with_data: t.Sequence[Desired], first_starts: t.Sequence[Step], needed: int
+) -> tuple[list[Turn], list[Message]]:
+    """Return the turns in which the members start at the same time.
+
+    Running members with changed settings wait if other members start, because that may be enough for a quorum.
+    """
+    others_start = bool(first_starts) or any(view.observed[desired.host].process is None for desired in with_data)
+    kept_running = [desired.host for desired in with_data if others_start and view.needs_restart(desired)]
+    starting = [desired for desired in with_data if desired.host not in kept_running]
+    first_voters = _choose_first_voters(view, with_data, needed)
+    first = [_make_start_step(view, desired) for desired in starting if desired in first_voters]
+    rest = [_make_start_step(view, desired) for desired in starting if desired not in first_voters]
+    enough = max(needed - len(kept_running) - len(view.absent), 0)
+    turns = [
+        Turn((*first, *first_starts), "no quorum: all members with data start together", enough),
+        Turn(tuple(rest), "members with new logs follow the others"),
+    ]
+    warnings: list[Message] = [
+        PlanWarning(f"{host} runs with different settings, and is restarted once the cluster has quorum")
+        for host in kept_running
+    ]
+    return [turn for turn in turns if turn.steps], warnings
+
+
+def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
+    """Return the turns for members of which too few are at their listed addresses to form a quorum.
+
+    The member with the newest log comes last: it can lead, and it reaches all other members.
+    """
+    newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
+    others = tuple(
+        dataclasses.replace(_make_start_step(view, desired), options={"phase": "start"})
+        for desired in voters
+        if desired is not newest
+    )
+    urls = {view.observed[desired.host].data.member_id: list(desired.peer_urls) for desired in voters}
+    reason = "has the newest log, and connects the members"
+    last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options={"peer_urls": urls})
+    return [
+        Turn(others, "no quorum, and no member finds enough others: they start at their new addresses"),
+        Turn((last,), "the member list gets the new addresses"),
+    ]
+
+
+def _draft_minority_start(
+    view: ClusterView, with_data: t.Sequence[Desired], size: int, messages: t.Sequence[Message]
+) -> Draft:
+    """Draft the start of fewer members than a quorum, if the absent hosts may complete the quorum.
+
+    :raises PlanRefused: they cannot, or there is no member to start.
+    """
+    down = [
+        desired
+        for desired in with_data
+        if view.observed[desired.host].process is None and not has_only_initial_entries(view, desired)
+    ]
+    all_have_data = all(desired in with_data for desired in view.desired)
+    if not (down and all_have_data and len(with_data) + len(view.absent) >= quorum(size)):
+        raise refused(view, *_refuse_lost_quorum(view, with_data, size))
+    version_paths, found = check_version_changes(view, down, has_quorum=False)
+    raise_if_refused(view, found)
+    steps = tuple(_make_start_step(view, desired) for desired in down)
+    turn = Turn(steps, "no healthy member could be queried: members that are down are started")
+    return Draft(view, "cold-start", [turn], [*messages, *found, *warn_of_absent_hosts(view)], version_paths)
+
+
+def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
+    """Describe the state of each host, and then refuse the cluster."""
+    for desired in view.desired:
+        if desired not in with_data:
+            loss = describe_loss(desired, view.observed[desired.host])
+            yield Refusal.of("member-data-lost/quorum", desired.host, loss=loss)
+    for desired in with_data:
+        state = "is down" if view.observed[desired.host].process is None else "runs without quorum"
+        yield Refusal.of("quorum-lost/member", desired.host, name=desired.name, state=state)
+    for missing in view.absent:
+        yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
+    code = "quorum-lost/cluster" if with_data else "quorum-lost/nothing-left"
+    yield Refusal.of(code, view.options.cluster, count=len(with_data), size=size, needed=quorum(size))
+
+
+def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:
+    """Return the members that start first, in the order of the inventory.
+
+    A nearly empty log may belong to a disk that was lost and replaced. Its member must not vote before the members that
+    know what was written. If exactly a quorum starts, every vote is needed, and the longest log wins the election.
+    """
+    with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
+    nearly_empty = [desired for desired in with_data if desired not in with_entries]
+    nearly_empty.sort(key=lambda desired: view.observed[desired.host].process is None)
+    first = [*with_entries, *nearly_empty[: max(needed - len(with_entries), 0)]]
+    return [desired for desired in with_data if desired in first]
+
+
+def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:
+    """Return the first starts of voters that were added but have never started.
+
+    Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
+    members are excluded, because they may have lost acknowledged writes that the other members do not have.
+    """
+    states = {
+        desired.host: view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE")
+        for desired in view.desired
+    }
+    candidates = [desired for desired in view.desired if desired not in with_data and states[desired.host] != "new"]
+    members = find_last_member_list(view)
+    if members is None:
+        return [
+            make_step(view, desired, "bootstrap", "was added but has never started")
+            for desired in candidates
+            if states[desired.host] == "existing"
+        ]
+    unstarted = match_members(view, [member for member in members if not member.started and not member.is_learner])
+    return [
+        make_first_start_step(view, desired, unstarted[desired.host], members)
+        for desired in candidates
+        if desired.host in unstarted
+    ]
+
+
+def _make_start_step(view: ClusterView, desired: Desired) -> Step:
+    """Return the step that starts a member with its data, or waits for the member if it runs as desired."""
+    observed = view.observed[desired.host]
+    if observed.process is None:
+        reason = "is down, and the cluster has no quorum"
+    elif view.needs_restart(desired):
+        reason = f"{restart_reason(desired, observed)}, and the cluster has no quorum"
+    else:
+        reason = "is running and waits for quorum"
+    return make_step(view, desired, "start", reason, member_id=observed.data.member_id)

@@ -1,0 +1,63 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe and check the data directory of one host. Pure."""
+
+from __future__ import annotations
+
+import posixpath
+import typing as t
+
+from ...module_utils._model import Desired, ObservedData, ObservedHost, Space
+from .adoption import has_to_move
+from .plan import condition
+from .refusals import Refusal
+
+_STATES = {"absent": "missing", "empty": "empty", "incomplete": "missing its log"}
+
+
+def space_of(size: int, environment: t.Mapping[str, str]) -> Space:
+    """Return the space of a database of ``size`` bytes under the quota in a server's environment."""
+    return Space(size, int(environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
+
+
+def describe_loss(desired: Desired, observed: ObservedHost) -> str:
+    """Say that a member has no data, and in which state its data directory is."""
+    state = describe_missing_data(observed.data)
+    if condition(observed) == "lost":
+        return f"{desired.host} ({desired.name}) has lost its data: {state}"
+    return (
+        f"{desired.host} ({desired.name}) has not finished its first start, or has lost its data and "
+        f"configuration: {state}"
+    )
+
+
+def describe_missing_data(data: ObservedData) -> str:
+    """Describe a data directory that has no data."""
+    state = f"{data.path} is {_STATES.get(data.state, data.state)}"
+    return f"{state}, but {describe_doubtful_data(data)}" if data.moves else state
+
+
+def describe_doubtful_data(data: ObservedData) -> str:
+    """Say where missing data may be, and why that is not certain."""
+    return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
+
+
+def move_aside_hint(observed: ObservedHost) -> str:
+    """Tell the user how to move the data directory aside."""
+    return f"move the directory aside ({observed.data.aside_command})"
+
+
+def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
+    """Refuse data or a WAL that is not in the desired directory and cannot be moved there."""
+    wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
+    problem = next((move.problem for move in observed.data.moves if move.problem), "")
+    if condition(observed) == "unmanaged" and not (observed.process and has_to_move(observed.data.path)):
+        problem = "another tool runs the server. Its data can move once it is adopted"
+    path, wal_path = observed.data.path, observed.data.wal_path
+    if problem and posixpath.normpath(path) != posixpath.normpath(desired.data_dir):
+        return [Refusal.of("data-dir-changed", desired.host, path=path, target=desired.data_dir, problem=problem)]
+    if problem and posixpath.normpath(wal_path) != posixpath.normpath(wal_dir):
+        return [Refusal.of("wal-dir-changed", desired.host, path=wal_path, target=wal_dir, problem=problem)]
+    return []

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the removal of all servers of a cluster. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._model import ObservedHost
+from ...module_utils._table import variable_option
+from .cluster_identity import choose_cluster_by_data
+from .draft import Draft
+from .matching import match_members
+from .messages import Message, PlanNote, PlanWarning, raise_if_refused
+from .plan import DESTROY, Step, Turn, condition
+from .refusals import Refusal
+from .view import ClusterView
+
+
+def draft_destruction(view: ClusterView) -> Draft:
+    """Draft the removal of all servers at the same time. A cluster stays if etcd_destroy only names other clusters.
+
+    :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
+    """
+    if view.options.destroy and view.options.cluster not in view.options.destroy:
+        return Draft(view, "nothing", messages=[PlanNote("is not in etcd_destroy, and stays")])
+    delete_data = view.options.delete_data
+    steps = []
+    for desired in view.desired:
+        reason = _describe_removal(view.observed[desired.host], delete_data=delete_data)
+        if reason:
+            steps.append(Step(desired.host, DESTROY, reason, decommission=True, options={"delete_data": delete_data}))
+    if not steps:
+        return Draft(view, "nothing")
+    view = choose_cluster_by_data(view)
+    raise_if_refused(view, _check_destruction(view, steps))
+    turn = Turn(tuple(steps), "the cluster is taken down for good")
+    return Draft(view, DESTROY, [turn], list(_warn_of_leftovers(view)))
+
+
+def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
+    """Say what becomes of a host's data. Return an empty string if the host has nothing to remove."""
+    if observed.data.initialised:
+        return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
+    if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:
+        return "has no data"
+    return ""
+
+
+def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[Refusal]:
+    """Refuse to destroy a cluster that the user has not named, or only a part of a cluster."""
+    cluster = view.options.cluster
+    if not view.options.destroy:
+        hosts = ", ".join(step.host for step in steps)
+        yield Refusal.of("destroy-unconfirmed", cluster, hosts=hosts, option=variable_option("etcd_destroy", [cluster]))
+    if view.absent:
+        absent = ", ".join(f"{missing.host} {missing.why}" for missing in view.absent)
+        yield Refusal.of("hosts-missing/destroy", cluster, absent=absent)
+
+
+def _warn_of_leftovers(view: ClusterView) -> t.Iterator[Message]:
+    """Warn of members outside the inventory and of proxies of other tools, which both keep running."""
+    members = listed_members(view.observed.values())
+    matched_ids = {member.id for member in match_members(view, members).values()}
+    for member in members:
+        if member.id not in matched_ids:
+            yield PlanWarning(
+                f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) has no host in the inventory, "
+                "and is left behind: stop it there"
+            )
+    for desired in view.desired:
+        if view.observed[desired.host].files.unmanaged_proxy:
+            yield PlanWarning(f"{desired.host} has {desired.service}-proxy.service of another tool, which stays")

@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan a failover: restore the cluster in the surviving data center, and keep the lost members fenced. Pure.
+
+The view has the members as they are desired afterwards, so the members of the lost data center are the standbys.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._model import Desired, FenceRecord, Member
+from ...module_utils._table import printable
+from .._desired.datacenters import STANDS_BY
+from .draft import Draft
+from .fencing import changes_peer_tls, describe_lost, find_lost, find_witnesses, forget_option, merge_records
+from .matching import match_members
+from .messages import Message, PlanWarning, raise_if_refused
+from .plan import Step, Turn
+from .refusals import Refusal
+from .restore import draft_restore
+from .view import ClusterView
+
+
+def select_survivors(view: ClusterView) -> ClusterView:
+    """Return the view with only the desired members of the surviving data center."""
+    return view.with_desired(desired for desired in view.desired if not desired.stands_by)
+
+
+def has_all_votes(survivors: ClusterView) -> bool:
+    """Return whether the cluster has a quorum, and all its voters are in the surviving data center."""
+    members = survivors.members or ()
+    voter_ids = {member.id for member in members if not member.is_learner}
+    return bool(voter_ids) and voter_ids.issubset(member.id for member in match_members(survivors, members).values())
+
+
+def has_stragglers(survivors: ClusterView) -> bool:
+    """Return whether an interrupted failover has left data of the old cluster on a surviving host."""
+    cluster_ids = {survivors.observed[desired.host].data.cluster_id for desired in survivors.desired}
+    return bool(cluster_ids - {"", survivors.cluster_id})
+
+
+def draft_failover(view: ClusterView) -> Draft:
+    """Draft a stop of the reachable servers in the lost data center, and then a restore in the surviving one.
+
+    :raises PlanRefused: the other data center is not lost, or the restore is refused.
+    """
+    raise_if_refused(view, _check_datacenter_is_lost(view))
+    absent = tuple(host for host in view.absent if host.datacenter == view.options.failover_to)
+    survivors = dataclasses.replace(select_survivors(view), absent=absent)
+    were_standbys = any(STANDS_BY in (view.observed[desired.host].environment or {}) for desired in survivors.desired)
+    stopping = [desired.host for desired in view.desired if desired.stands_by]
+    if not were_standbys:
+        # Voters may regain a quorum while their data is read.
+        stopping += [desired.host for desired in survivors.desired]
+    steps = tuple(Step(host, "stop", "what it writes from now on would be lost") for host in stopping)
+    cleanup = [Turn(steps, "nothing serves any more")] if steps else []
+    return dataclasses.replace(draft_restore(survivors, is_first_failover=were_standbys), cleanup=cleanup)
+
+
+def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
+    """Say what a failover loses with the hosts of the lost data center that it cannot reach."""
+    hosts = [host.host for host in view.absent if host.datacenter != view.options.failover_to]
+    if hosts:
+        yield (
+            f"{', '.join(hosts)}: not reached, so what only they know is not known here, and is lost to the "
+            "cluster. It stays in their data. If they still serve somebody, that is lost, too: stop them first"
+        )
+
+
+def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
+    """Give all desired members the same record of former members, and return the record. It needs data centers."""
+    if not view.options.datacenter:
+        return view, None
+    record = merge_records(view.observed.values(), view.cluster_id, view.options.remove)
+    return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
+
+
+def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
+    """Refuse to remove the last member that the lost members know, and warn of other risks to their fencing."""
+    members = view.members or ()
+    lost = find_lost(record, [*members, *view.desired]) if record is not None else []
+    if not lost:
+        return
+    yield PlanWarning(describe_lost(lost))
+    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
+    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
+    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    known_to_lost = merge_records(view.observed.values(), view.cluster_id)
+    witnesses = find_witnesses(known_to_lost, members)
+    if witnesses and not find_witnesses(known_to_lost, staying):
+        option = forget_option([*view.options.remove, *lost])
+        yield Refusal.of("lost-members-unfenced", ", ".join(lost), witnesses=", ".join(witnesses), option=option)
+    if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
+        yield PlanWarning(
+            f"the TLS settings for peers change. If {', '.join(lost)} and this cluster no longer accept each "
+            "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
+        )
+
+
+def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a failover while a member is healthy, or while hosts are absent without being unreachable."""
+    datacenter = view.options.failover_to
+    # Members that this run cannot log in to may still answer on their peer ports.
+    serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]
+    healthy = next(filter(view.is_healthy, view.observed), "") or printable("".join(serving_peers[:1]))
+    if healthy:
+        yield Refusal.of("datacenter-not-lost/quorum", datacenter, hosts=healthy)
+    for host in view.absent:
+        if host.why != "is unreachable":
+            yield Refusal.of("datacenter-not-lost/excluded", datacenter, hosts=host.host, why=host.why)

@@ -1,0 +1,106 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Make a plan of a draft: check every start of a server, and add what has to happen before it. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ...module_utils._address import host_of
+from ...module_utils._model import ObservedHost
+from .addresses import address_warnings
+from .draft import Draft
+from .messages import Message, PlanNote, PlanWarning, raise_if_refused
+from .plan import Plan, Step, Turn
+from .start_checks import check_start
+from .versions import VersionPath
+from .view import ClusterView
+
+_UNUSED = "the package's unused etcd is stopped and disabled, and its data moved aside"
+
+
+def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
+    """Return the plan for a draft. ``earlier_messages`` come from the stages before the draft.
+
+    :raises PlanRefused: the messages contain refusals, or a server cannot start.
+    """
+    view = draft.view
+    steps = [step for turn in draft.turns for step in turn.steps]
+    messages = [*earlier_messages, *draft.messages]
+    for step in steps:
+        if step.starts:
+            found = check_start(view, step, is_essential=draft.kind != "cold-start")
+            messages += [message for message in found if not (isinstance(message, PlanNote) and message in messages)]
+    raise_if_refused(view, messages)
+    new_hosts = [step.host for step in steps if step.starts_new_member]
+    messages += map(PlanWarning, address_warnings(view.desired, view.observed, new_hosts))
+
+    turns = [
+        dataclasses.replace(turn, steps=tuple(_prepare(view, step, draft.version_paths) for step in turn.steps))
+        for turn in (*_free_proxy_ports(view), *draft.turns)
+    ]
+    return Plan(
+        view.options.cluster,
+        draft.kind,
+        (*draft.cleanup, *turns),
+        notes=tuple(message.text for message in messages if isinstance(message, PlanNote)),
+        warnings=tuple(message.text for message in messages if isinstance(message, PlanWarning)),
+        proxies=view.proxies,
+        cluster_id=view.cluster_id,
+        names=dict(view.kept_names),
+        fence_record=draft.fence_record,
+    )
+
+
+def _free_proxy_ports(view: ClusterView) -> list[Turn]:
+    """Return the turn that removes unused servers from the hosts of proxies, if there are any."""
+    hosts = [host for host in view.unused if host in view.proxies]
+    steps = tuple(Step(host, "remove", _UNUSED, decommission=True, unused=True) for host in hosts)
+    return [Turn(steps, "proxies need the ports of unused servers")] if steps else []
+
+
+def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
+    """Add what must happen before a step: the removal of an unused server, a move, a snapshot or a downgrade."""
+    if step.decommission and step.host not in view.unused:
+        # Another run may have put a new member there. A person may have left a copy of a lost member's data.
+        step = dataclasses.replace(step, data_id=view.observed[step.host].data.member_id or step.remove)
+    if step.starts_new_member:
+        address = host_of(view.get_desired(step.host).peer_urls[0])
+        step = dataclasses.replace(step, reason=f"{step.reason}, at {address}")
+    if step.host in view.unused and step.starts:
+        reason = f"{step.reason}; {_UNUSED}" if step.remove else _UNUSED
+        return dataclasses.replace(step, reason=reason, decommission=True, last_index=None, unused=True)
+    if step.action not in ("start", "restart"):
+        return step
+    step = dataclasses.replace(step, reason=f"{step.reason}{_describe_moves(view.observed[step.host])}")
+    path = version_paths.get(step.host)
+    if path is None:
+        return step
+    reason = step.reason
+    if path.snapshot:
+        reason += "; takes a raft snapshot first, since the new release cannot read the old log"
+    if path.downgrade:
+        reason += f"; the cluster is downgraded to {path.downgrade}"
+    return dataclasses.replace(step, reason=reason, downgrade=path.downgrade or step.downgrade, snapshot=path.snapshot)
+
+
+def _describe_moves(observed: ObservedHost) -> str:
+    """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason."""
+    clauses = "".join(f"; moves {move}" for move in observed.data.moves)
+    moved_to = _find_manual_move(observed)
+    return f"{clauses}; goes on with what was moved to {moved_to}" if moved_to else clauses
+
+
+def _find_manual_move(observed: ObservedHost) -> str:
+    """Return the directory to which a person has moved the data or the WAL, or an empty string."""
+    settings, data = observed.environment or {}, observed.data
+    data_dir = settings.get("ETCD_DATA_DIR", "")
+    if not data.initialised or not data_dir.startswith("/"):
+        return ""
+    wal_dir = settings.get("ETCD_WAL_DIR") or posixpath.join(data_dir, "member", "wal")
+    pairs = ((data_dir, data.path), (wal_dir, data.wal_path))
+    return next((now for before, now in pairs if posixpath.normpath(before) != posixpath.normpath(now)), "")

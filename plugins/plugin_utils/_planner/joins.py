@@ -1,0 +1,172 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which hosts join a cluster as new members, possibly in place of their old members. Pure.
+
+A host always joins with a new member ID and without data.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._model import Desired, Member, ObservedData
+from .data_directory import describe_missing_data, move_aside_hint
+from .draft import make_step
+from .lost_data import LostMembers, explain_why_not_replaced
+from .matching import replace_option
+from .messages import Message, PlanNote
+from .plan import Step, condition
+from .refusals import Refusal
+from .version_checks import forgets_promotions
+from .view import ClusterView
+
+
+def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
+    """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join."""
+    observed = view.observed[desired.host]
+    old_id = member.id if member else ""
+    if lost.get(desired.host) == ():
+        state = describe_missing_data(observed.data)
+        reason = f"has lost its data ({state}), and etcd_replace_lost allows to replace it"
+        # A server on this host has only deleted files. But the host may be a new machine, while the old machine still
+        # runs the member.
+        status = observed.local.status if observed.local is not None else None
+        serves_here = status is not None and status.member_id == old_id
+        return dataclasses.replace(_join(view, desired, reason, remove=old_id), unless_healthy=not serves_here)
+    if _is_left_behind(view, desired, member):
+        reason = "stands by, now that the other data center serves" if desired.stands_by else "was left behind"
+        return _join(view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id)
+    if member is not None:
+        reason = _find_reason_to_replace(view, desired, member)
+        return _join(view, desired, reason, remove=old_id) if reason else None
+    was_member = observed.data.initialised or (condition(observed) == "lost" and not desired.stands_by)
+    if was_member and desired.name not in view.options.replace:
+        return None
+    is_clean = condition(observed) in ("blank", "waiting") and observed.process is None and not was_member
+    return _join(view, desired, "is not a member yet", decommission=not is_clean)
+
+
+def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
+    """Explain why a member in etcd_replace_members stays: it has its data, perhaps from a previous run."""
+    observed = view.observed[desired.host]
+    if desired.name in view.options.replace and _has_usable_data(observed.data, member):
+        yield PlanNote(
+            f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; to "
+            f"replace it anyway, stop {desired.service} there and {move_aside_hint(observed)}"
+        )
+
+
+def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
+    """Refuse a host that has the data of another member than its own, or whose member was removed."""
+    data = view.observed[desired.host].data
+    if _is_of_newer_cluster(view, data):
+        code = "data-of-another-member/newer"
+    elif not data.initialised:
+        code = "member-was-removed"
+    else:
+        code = "data-of-another-member/listed" if member else "data-of-another-member/unlisted"
+    return Refusal.of(
+        code,
+        desired.host,
+        member_id=data.member_id,
+        cluster_id=data.cluster_id,
+        path=data.path,
+        name=desired.name,
+        listed=member.id if member else "",
+        obstacles=explain_why_not_replaced(desired, lost),
+        option=replace_option(view, desired),
+    )
+
+
+def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
+    """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion."""
+    as_voter = forgets_promotions(view)
+    return make_step(
+        view,
+        desired,
+        "join",
+        reason,
+        remove=remove,
+        decommission=decommission,
+        # Another run may replace the member first. The data of its successor must stay.
+        last_index=None if view.observed[desired.host].data.initialised else 0,
+        add="voter" if as_voter else "learner",
+        promote=not as_voter and not desired.stands_by,
+    )
+
+
+def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member) -> str:
+    """Return why a listed member is replaced, or an empty string if it stays."""
+    observed = view.observed[desired.host]
+    if desired.name in view.options.replace and _still_needs_replacement(view, desired, member):
+        return "is replaced by a new member"
+    if not member.is_learner or observed.data.initialised:
+        return ""
+    # A learner has never voted, so it can be replaced without being named.
+    if member.started and condition(observed) == "waiting":
+        return "lost its data before it was promoted"
+    # Some versions turn a learner into a voter when its peer URLs change.
+    if not member.started and set(member.peer_urls) != set(desired.peer_urls):
+        return "has never started at its previous address"
+    return ""
+
+
+def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member) -> bool:
+    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it."""
+    observed = view.observed[desired.host]
+    if desired.host in view.split_off or (member.is_learner and forgets_promotions(view)):
+        return True
+    if _has_usable_data(observed.data, member):
+        return False
+    # If the member was added and has never started, a previous run got this far.
+    return member.started or observed.data.initialised or condition(observed) != "blank"
+
+
+def _has_usable_data(data: ObservedData, member: Member) -> bool:
+    """Return whether the data belongs to the member, and a server can start with it."""
+    return data.initialised and data.member_id == member.id and not (data.problem or data.damage or data.stuck_term)
+
+
+def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) -> bool:
+    """Return whether a host in one of two data centers has data from before a switchover or a failover.
+
+    That includes data of another cluster with the same origin, unless that cluster was restored later and has served.
+    """
+    own = view.observed[desired.host].data
+    if own.cluster_id == view.cluster_id:
+        return desired.stands_by and own.initialised and member is None
+    related_ids = {view.cluster_id}
+    # Members that have joined do not know which IDs their cluster had before, so the IDs are collected in two passes.
+    for data in [host.data for _pass in range(2) for host in view.observed.values()]:
+        if related_ids.intersection(data.ids):
+            related_ids.update(data.ids)
+    has_two_datacenters = (
+        bool(view.options.failover_to)
+        or any(host.datacenter for host in view.absent)
+        or any(other.stands_by for other in view.desired)
+    )
+    is_related = own.initialised and own.cluster_id in related_ids
+    return has_two_datacenters and is_related and not _is_of_newer_cluster(view, own)
+
+
+def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
+    """Return whether data is of a cluster that was restored later than this cluster, and has had a leader since."""
+    return data.last_term != 1 and bool(data.former_ids) and int(data.cluster_id, 16) > int(view.cluster_id, 16)
+
+
+def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
+    """Say how many log entries only this data has, if the cluster was restored from the data of other members."""
+    if own.cluster_id == view.cluster_id:
+        return ""
+    ids = view.cluster_id, own.cluster_id
+    ends = [host.data.former_end for host in view.observed.values() if host.data.ids[:2] == ids]
+    term, index = max(ends, default=(0, 0))
+    more = (own.last_index or 0) - index
+    # A later leader may also have replaced entries that the other members have.
+    count = f"{max(more, 0):,}" if own.last_term <= term else f"at least {max(more, 1):,}"
+    count = count if term and own.last_index else "not known how many"
+    where = f"are only in its former data, moved aside to {own.path}.aside-TIME"
+    return f"; {count} entries, later than what the cluster was restored from, {where}"

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reconstruct the membership of a cluster without a quorum from logs, files and outdated member lists. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
+from ...module_utils._model import Desired, Member, ObservedData
+from .messages import Message, PlanWarning
+from .plan import condition
+from .view import ClusterView
+
+
+def log_end(data: ObservedData) -> tuple[int, int]:
+    """Return the term and the index of the last entry. Of two members, only the one with the greater end can lead."""
+    return data.last_term, data.last_index or 0
+
+
+def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
+    """Return the member list of the most advanced server that runs without a quorum."""
+    lists = [
+        (local.status.raft_applied_index, local.last_known)
+        for local in (view.observed[desired.host].local for desired in view.desired)
+        if local is not None and local.last_known is not None and local.status is not None
+    ]
+    return max(lists, key=lambda pair: pair[0])[1] if lists else None
+
+
+def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
+    """Return the members whose data these hosts have, with their peer URLs if a log has the URLs."""
+    urls = _read_peer_urls_from_log(view)
+    ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
+    return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
+
+
+def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
+    """Return the listed peer URLs, by host, of the members that are desired at other URLs.
+
+    For a member that no list has, the URLs that it was last configured with count.
+    """
+    listed = _read_peer_urls_from_log(view)
+    listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
+    moved = {}
+    for desired in with_data:
+        urls = listed.get(view.observed[desired.host].data.member_id, view.configured_peer_urls(desired.host))
+        if urls and set(urls) != set(desired.peer_urls):
+            moved[desired.host] = urls
+    return moved
+
+
+def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
+    """Estimate the number of voters, and warn of hosts that are assumed to be new.
+
+    Blank hosts count as new unless something lists them. Hosts without data that are to be removed do not count. An
+    underestimate is safe, because the servers' own logs have the real number.
+    """
+    members = find_last_member_list(view)
+    if members is not None:
+        return sum(not member.is_learner for member in members), []
+    possible = [desired for desired in view.desired if _may_be_member(view, desired)]
+    initial_sizes = [
+        len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
+        for desired in possible
+        if condition(view.observed[desired.host]) == "waiting"
+    ]
+    if 0 in initial_sizes:
+        return len(view.desired) + len(view.absent), []
+    count = len(possible) + len(view.absent)
+    if view.options.size:
+        # Hosts beyond the size are proxies, even if they are unreachable.
+        count = max(len(possible), min(count, view.options.size))
+    count = max([count, *initial_sizes])
+    new = [
+        desired.host for desired in view.desired if desired not in possible and desired.name not in view.options.remove
+    ]
+    if not new:
+        return count, []
+    warning = PlanWarning(
+        f"{', '.join(new)} {'count' if len(new) > 1 else 'counts'} as new, since there is no sign of an "
+        "earlier membership; data of an earlier one would be lost"
+    )
+    return count, [warning]
+
+
+def _may_be_member(view: ClusterView, desired: Desired) -> bool:
+    """Return whether a host may be a member. A host that waits for the first start of another cluster is not."""
+    observed = view.observed[desired.host]
+    if observed.data.initialised:
+        return True
+    if condition(observed) == "blank" or desired.name in view.options.remove:
+        return False
+    settings = view.bootstrap_settings(desired.host)
+    founders = parse_initial_cluster(settings.get("ETCD_INITIAL_CLUSTER", ""))
+    token = settings.get("ETCD_INITIAL_CLUSTER_TOKEN")
+    if not founders or not token:
+        return True
+    expected_id = cluster_id(member_id(urls, token) for urls in founders.values())
+    return expected_id in {view.observed[other.host].data.cluster_id for other in view.desired}
+
+
+def _read_peer_urls_from_log(view: ClusterView) -> dict[str, tuple[str, ...]]:
+    """Return the peer URLs by member ID from the newest log. The result is empty if no log was read."""
+    return max((host.data for host in view.observed.values()), key=log_end).peer_urls

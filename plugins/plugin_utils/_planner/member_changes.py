@@ -1,0 +1,190 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out what each desired member of a cluster with a quorum needs: a join, a start, a restart or new files. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._model import Desired, Member
+from .adoption import differences
+from .data_directory import check_data_move
+from .draft import make_first_start_step, make_step, warn_of_incomplete_data
+from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
+from .lost_data import LostMembers, find_lost_data, refuse_lost_data
+from .matching import replace_option
+from .messages import Message, PlanWarning
+from .pending_changes import PendingChanges
+from .plan import Step, condition, drift
+from .refusals import Refusal
+from .version_checks import find_cluster_version, forgets_promotions
+from .versions import PROMOTES
+from .view import ClusterView
+
+
+def find_member_changes(
+    view: ClusterView, listed: t.Mapping[str, Member], *, skip: t.Collection[str]
+) -> tuple[PendingChanges, list[Message]]:
+    """Return the changes for all desired members.
+
+    :param listed: the member of each host that has one.
+    :param skip: the hosts that are refused already.
+    """
+    lost = find_lost_data(view, listed)
+    changes = PendingChanges()
+    messages: list[Message] = []
+    for desired in view.desired:
+        if desired.host in skip:
+            continue
+        member = listed.get(desired.host)
+        join = make_join_step(view, desired, member, lost)
+        if join is not None:
+            changes += PendingChanges(joins=(join,))
+        elif member is None:
+            messages.append(refuse_foreign_data(view, desired, member, lost))
+        elif not member.started and not view.observed[desired.host].data.initialised:
+            changes += PendingChanges(unstarted=((desired, member),))
+        else:
+            refusals = _check_member(view, desired, member, lost)
+            messages += note_needless_replacement(view, desired, member)
+            messages += refusals or _warn_of_member(view, desired, member)
+            step = None if refusals else _make_member_step(view, desired, member)
+            changes += _classify(view, desired, member, step)
+    first_starts = _make_first_start_steps(view, changes)
+    messages += warn_of_incomplete_data(view, first_starts)
+    return changes + PendingChanges(starts=first_starts), messages
+
+
+def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Mapping[str, Member]) -> tuple[Step, ...]:
+    """Return steps that wait for unhealthy members which run as desired."""
+    steps = []
+    for desired in hosts:
+        local = view.observed[desired.host].local
+        why = f" ({local.problem.rstrip('.')})" if local is not None and local.problem else ""
+        reason = f"is configured as desired, but unhealthy{why}"
+        steps.append(make_step(view, desired, "start", reason, member_id=listed[desired.host].id))
+    return tuple(steps)
+
+
+def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
+    """Return the change for a listed member: its step if it has one, or else a rolling restart or a wait."""
+    if step is not None and step.move and step.action == "sync_files":
+        return PendingChanges(url_updates=(step,))
+    if step is not None:
+        return PendingChanges(starts=(step,))
+    if view.needs_restart(desired):
+        return PendingChanges(restarts=((desired, member),))
+    if view.observed[desired.host].process is not None and not view.is_healthy(desired.host):
+        return PendingChanges(unhealthy=(desired,))
+    return PendingChanges()
+
+
+def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Refusal]:
+    """Refuse a listed member whose host does not have its data in place, or that cannot be adopted as it is."""
+    observed = view.observed[desired.host]
+    if not observed.data.initialised:
+        return [refuse_lost_data(view, desired, member, lost)]
+    if observed.data.member_id != member.id:
+        return [refuse_foreign_data(view, desired, member, lost)]
+    refusals = check_data_move(desired, observed)
+    if refusals or condition(observed) != "unmanaged":
+        return refusals
+    state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
+    return [
+        Refusal.of("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
+        for reason, remedy in differences(desired, member, observed, find_cluster_version(view))
+    ]
+
+
+def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
+    """Warn if a listed member is not promoted, is not started, or is started without its previous configuration."""
+    observed = view.observed[desired.host]
+    if member.is_learner and not desired.stands_by and forgets_promotions(view):
+        yield PlanWarning(
+            f"{desired.name} stays a learner, since a member runs a version before {PROMOTES} that would forget "
+            f"its promotion: upgrade all members, or add it again as a voter: {replace_option(view, desired)}"
+        )
+    is_started = observed.process is None or _needs_promotion(view, desired, member)
+    if observed.process is None and observed.service.away:
+        yield PlanWarning(f"{desired.host} is stopped for a reboot of its machine, and is not started")
+    elif is_started and condition(observed) == "unmanaged" and observed.service.keeper is None:
+        yield PlanWarning(
+            f"member {member.id} on {desired.host} is started as desired, since its previous configuration "
+            "is missing; make sure that nothing else starts it, too"
+        )
+
+
+def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
+    """Return the step of a listed member, or ``None`` if it needs nothing or only a rolling restart."""
+    observed = view.observed[desired.host]
+    if observed.process is None and observed.service.away:
+        return None
+    if observed.process is None or _needs_promotion(view, desired, member):
+        return _make_start_step(view, desired, member)
+    return None if view.needs_restart(desired) else _make_sync_step(view, desired, member)
+
+
+def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Step:
+    """Return the step of a member that is down, or of a learner that is to be promoted."""
+    observed = view.observed[desired.host]
+    action = "restart" if view.needs_restart(desired) else "start"
+    reason = "is down" if observed.process is None else "is still a learner"
+    if condition(observed) == "unmanaged":
+        reason += ", and its configuration is missing"
+    # A member with data needs no bootstrap settings, and a failing DNS lookup could keep its server from starting.
+    uses_dns = "ETCD_DISCOVERY_SRV" in view.bootstrap_settings(desired.host)
+    return make_step(
+        view,
+        desired,
+        action,
+        reason,
+        bootstrap={} if uses_dns and observed.data.initialised else None,
+        member_id=member.id,
+        wait_for_quorum=action == "restart",
+        move=set(member.peer_urls) != set(desired.peer_urls),
+        promote=_needs_promotion(view, desired, member),
+    )
+
+
+def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
+    """Return the step of a member that runs as desired, if its join is unfinished or its files are outdated."""
+    observed = view.observed[desired.host]
+    if set(member.peer_urls) != set(desired.peer_urls):
+        reason = "is listed with different peer URLs"
+        return make_step(view, desired, "sync_files", reason, member_id=member.id, move=True)
+    is_joining = observed.files.bootstrap is not None
+    if is_joining and not (member.started and view.is_healthy(desired.host)):
+        return make_step(view, desired, "start", "is running, but has not joined yet", member_id=member.id)
+    changes = drift(desired, observed)
+    if view.is_healthy(desired.host) and (is_joining or observed.files.previous or changes):
+        reason = "has joined" if is_joining else "only files differ"
+        return make_step(view, desired, "sync_files", reason, changes=changes, member_id=member.id)
+    return None
+
+
+def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple[Step, ...]:
+    """Return the first starts of listed members.
+
+    etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after the
+    first turn.
+    """
+    new_urls = {step.member_id: view.get_desired(step.host).peer_urls for step in changes.starts if step.move}
+    new_urls.update((member.id, desired.peer_urls) for desired, member in changes.unstarted)
+    members = [
+        dataclasses.replace(member, peer_urls=new_urls.get(member.id, member.peer_urls))
+        for member in view.members or ()
+    ]
+    return tuple(
+        dataclasses.replace(
+            make_first_start_step(view, desired, member, members), move=set(member.peer_urls) != set(desired.peer_urls)
+        )
+        for desired, member in changes.unstarted
+    )
+
+
+def _needs_promotion(view: ClusterView, desired: Desired, member: Member) -> bool:
+    """Return whether this run promotes a listed learner."""
+    return member.is_learner and not desired.stands_by and not forgets_promotions(view)

@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check new members against the member list: the limit of learners, and members outside the inventory. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._instance.environment import TLS
+from ...module_utils._model import Desired, Member
+from ...module_utils._table import variable_option
+from .messages import Message, PlanWarning
+from .pending_changes import PendingChanges
+from .plan import condition
+from .refusals import Refusal
+from .view import ClusterView
+
+
+def max_learners(environment: t.Mapping[str, str]) -> int:
+    """Return how many learners a server with this environment accepts."""
+    value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
+    return int(value) if value.isdigit() else 1
+
+
+def check_learner_limit(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> t.Iterator[Refusal]:
+    """Refuse joins if learners that this run cannot promote have reached etcd's limit, or if the limit is unknown."""
+    members = view.members or ()
+    promoted = {listed[step.host].id for step in changes.starts if step.promote}
+    removed = {step.remove for step in (*changes.early_removals, *changes.hostless_removals, *changes.joins)}
+    learners = [member for member in members if member.is_learner and member.id not in promoted | removed]
+    new_standbys = [step.host for step in changes.joins if step.add == "learner" and not step.promote]
+    starting = {desired.host for desired, _member in changes.restarts if new_standbys}
+    starting |= {step.host for step in changes.starts if view.observed[step.host].process is None}
+    limits = {}
+    for desired in view.desired:
+        environment = desired.environment if desired.host in starting else view.observed[desired.host].running
+        if environment:
+            limits[desired.host] = max_learners(environment)
+    known = {member.id for host, member in listed.items() if host in limits}
+    unknown = [member.label for member in members if not member.is_learner and member.id not in known | removed]
+    # If a cluster has two learners already, its members accept more than one learner.
+    if unknown and len(learners) < 2 <= len(learners) + len(new_standbys):
+        yield Refusal.of("learner-limit-unknown", ", ".join(new_standbys), members=", ".join(unknown))
+    limit = min(limits.values(), default=1)
+    if len(learners) >= limit and any(step.add == "learner" for step in changes.joins):
+        details = ", ".join(f"{member.label} ({member.id}, {', '.join(member.peer_urls)})" for member in learners)
+        yield Refusal.of(
+            "learner-in-the-way",
+            learners[0].label,
+            count=len(learners),
+            places=limit,
+            details=details,
+            member_id=learners[0].id,
+        )
+
+
+def check_foreign_cluster(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> t.Iterator[Refusal]:
+    """Refuse to add members that are not named to a cluster whose voters are mostly outside the inventory.
+
+    A machine may be in this inventory without having left the cluster of another inventory. An inventory that has the
+    CA of the cluster does manage it, and adopting a part of a cluster is an explicit decision.
+    """
+    members = view.members or ()
+    joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
+    joining = [new for new in joining if new.name not in view.options.replace and not _has_managed_ca(new)]
+    managed = [host for host in listed if condition(view.observed[host]) != "unmanaged"]
+    voters = [member for member in members if not member.is_learner]
+    others = [member for member in _find_unknown_members(view, listed) if not member.is_learner]
+    # Any absent host may have a member, whatever its name is.
+    absent = [missing for missing in view.absent if missing.name not in [member.name for member in members]]
+    if joining and managed and 2 * (len(others) - len(absent)) > len(voters):
+        yield Refusal.of(
+            "cluster-of-others",
+            ", ".join(new.host for new in joining),
+            here=", ".join(managed),
+            others=", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in others),
+            leave=variable_option("etcd_remove_members", [listed[host].label for host in managed]),
+            join=variable_option("etcd_replace_members", [new.name for new in joining]),
+        )
+
+
+def allow_for_unknown_members(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+) -> tuple[PendingChanges, list[Message]]:
+    """Warn of members outside the inventory, and mark the joins that etcd rejects while such a member is down."""
+    warnings: list[Message] = []
+    for member in _find_unknown_members(view, listed):
+        is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"
+        warning = PlanWarning(
+            f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
+            "the inventory; it is left unchanged. If it is down for good, no other can join until it is removed "
+            f"with {variable_option('etcd_remove_members', [member.label])}"
+        )
+        warnings.append(warning)
+    joins = tuple(dataclasses.replace(step, strangers=bool(warnings)) for step in changes.joins)
+    return dataclasses.replace(changes, joins=joins), warnings
+
+
+def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
+    """Return the members that are neither on a host of the inventory nor named in etcd_remove_members."""
+    known = {member.id for member in listed.values()}
+    named = {*view.options.remove, *(missing.name for missing in view.absent)}
+    return [member for member in view.members or () if member.id not in known and not named & {member.id, member.name}]
+
+
+def _has_managed_ca(desired: Desired) -> bool:
+    """Return whether the collection manages the certificates with which the member connects to its peers."""
+    ca_file = desired.environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
+    return ca_file.startswith(f"{desired.config_dir}/{TLS}/")

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the planner tells the user: notes, warnings and refusals. Pure.
+
+Checks return or yield messages. Their caller collects the messages and decides when refusals end the planning, so that
+the user sees all reasons at once.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .refusals import PlanRefused, Refusal, refusal_headline
+from .view import ClusterView
+
+
+@dataclasses.dataclass(frozen=True)
+class PlanNote:
+    """A phrase in the first line of a plan."""
+
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class PlanWarning:
+    """A separate line below the first line of a plan."""
+
+    text: str
+
+
+Message = t.Union[PlanNote, PlanWarning, Refusal]
+
+
+def select_refusals(messages: t.Iterable[Message]) -> list[Refusal]:
+    """Return the refusals among the messages, without duplicates."""
+    return list(dict.fromkeys(message for message in messages if isinstance(message, Refusal)))
+
+
+def refused(view: ClusterView, *messages: Message) -> PlanRefused:
+    """Return the exception that reports the refusals among the messages."""
+    return PlanRefused(refusal_headline(view.options.cluster, again=view.options.again), select_refusals(messages))
+
+
+def raise_if_refused(view: ClusterView, messages: t.Iterable[Message]) -> None:
+    """End the planning if there are refusals among the messages.
+
+    :raises PlanRefused: with all of these refusals.
+    """
+    refusals = select_refusals(messages)
+    if refusals:
+        raise refused(view, *refusals)
+
+
+def warn_of_absent_hosts(view: ClusterView) -> list[Message]:
+    """Warn that the absent hosts are not changed."""
+    return [PlanWarning(f"{missing.host} {missing.why} and is not changed") for missing in view.absent]

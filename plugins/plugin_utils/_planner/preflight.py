@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Checks that come before any step is planned: named members, host names, paths, data, and visibility. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._address import host_of
+from ...module_utils._client.gateway_failures import needs_grpc
+from ...module_utils._model import Desired, ObservedHost
+from .adoption import start_hint
+from .data_directory import move_aside_hint
+from .matching import replace_option
+from .messages import Message, PlanWarning
+from .plan import condition
+from .refusals import Refusal
+from .view import ClusterView
+
+
+def check_named_members(view: ClusterView) -> t.Iterator[Message]:
+    """Check the names in etcd_replace_members and etcd_remove_members."""
+    names = {desired.name for desired in view.desired} | {missing.name for missing in view.absent}
+    for missing in view.absent:
+        if missing.name in view.options.replace:
+            yield PlanWarning(
+                f"{missing.name} (etcd_replace_members) is not replaced, since its host is not available; "
+                "etcd_remove_members removes a member without its host"
+            )
+    for name in view.options.replace:
+        if name in view.options.remove:
+            yield Refusal.of("named-twice", name)
+        elif name not in names and name not in view.options.elsewhere:
+            yield Refusal.of("unknown-member", name, names=", ".join(sorted(names)))
+
+
+def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a host that resolves another member's name to itself, because it would connect to its own server."""
+    for desired in view.desired:
+        names = {host_of(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
+        for other in view.desired:
+            system = view.observed[other.host].system
+            local = sorted(names & set(system.own_names))
+            if local and system.addresses != view.observed[desired.host].system.addresses:
+                yield Refusal.of("name-is-loopback", other.host, local=", ".join(local), host=desired.host)
+
+
+def check_paths(view: ClusterView) -> t.Iterator[Message]:
+    """Refuse paths that root relies on but cannot take over, and warn of a WAL next to files of other users."""
+    for desired in view.desired:
+        if desired.name in view.options.remove:
+            continue
+        observed = view.observed[desired.host]
+        for unsafe in observed.unsafe_paths:
+            if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
+                yield Refusal.of("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
+        wal_dir = desired.environment.get("ETCD_WAL_DIR", "").rstrip("/")
+        if wal_dir and observed.wal_neighbours:
+            yield PlanWarning(
+                f"{desired.host}: the sandbox of etcd does not protect {wal_dir.rpartition('/')[0]}, the parent of "
+                f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. Set wal-dir to {wal_dir}.d/wal"
+            )
+
+
+def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
+    """Refuse data that cannot be read, and unmanaged data that is not known to belong to this cluster.
+
+    :param exempt: the names of members that are to be replaced or removed, whose data may be damaged. Unreadable data
+        only counts as damaged if root has tried to read it and the member is down.
+    """
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        is_inconclusive = observed.data.problem and (observed.system.uid or view.is_healthy(desired.host))
+        if desired.name in exempt and not is_inconclusive:
+            continue
+        if observed.data.problem:
+            yield Refusal.of(
+                "data-unreadable",
+                desired.host,
+                path=observed.data.path,
+                problem=observed.data.problem.rstrip("."),
+                option=replace_option(view, desired),
+            )
+        elif (
+            condition(observed) == "unmanaged"
+            and not view.is_healthy(desired.host)
+            and not _is_stopped_member(view, observed)
+        ):
+            yield _refuse_unmanaged(desired, observed)
+
+
+def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
+
+    Such a server must not be restarted as if the quorum were lost. Servers that are down can be started.
+    """
+    all_run = all(view.observed[desired.host].process is not None for desired in view.desired)
+    for desired in view.desired:
+        local, process = view.observed[desired.host].local, view.observed[desired.host].process
+        if local is None:
+            continue
+        if local.may_be_healthy and not local.healthy and (all_run or view.needs_restart(desired)):
+            yield Refusal.of("members-not-observable/query", desired.host, problem=local.problem.rstrip("."))
+            if process is not None and process.outdated:
+                yield Refusal.of("authority-replaced/loaded", desired.host, outdated=", ".join(process.outdated))
+        elif local.healthy:
+            code = "members-not-observable/denied" if local.denied else "members-not-observable/no-list"
+            if local.denied and "CommonName" in local.problem:
+                code = "members-not-observable/common-name"
+            elif needs_grpc(local.problem):
+                code = "members-not-observable/gateway"
+            problem = f": {local.problem.rstrip('.')}" if local.problem else ""
+            yield Refusal.of(code, desired.host, problem=problem, endpoint=local.endpoint)
+
+
+def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
+    """Return whether a host has the data of a listed member, and no process uses that data."""
+    is_listed = observed.data.member_id in {member.id for member in view.members or ()}
+    is_stopped = observed.process is None and not observed.data.held
+    return is_listed and observed.data.cluster_id == view.cluster_id and is_stopped
+
+
+def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
+    """Refuse to adopt a member that does not serve, because its data does not tell how it was run."""
+    if observed.local is not None and observed.local.may_be_healthy:
+        problem = observed.local.problem.rstrip(".")
+        return Refusal.of("members-not-observable/certificates", desired.host, problem=problem)
+    state = "is unhealthy" if observed.process is not None else f"is not running as service {desired.service}"
+    if observed.data.held:
+        state = f"is run by something other than the service {desired.service}"
+    remedy = "Start it the way it was run before, and set etcd_service to the name of its unit."
+    if observed.process is not None:
+        remedy = "Repair it, or the quorum of its cluster, with the means that have managed it so far."
+    elif observed.service.keeper is not None:
+        remedy = f"Start it the way it was run before: {start_hint(observed.service.keeper)}."
+    return Refusal.of(
+        "unmanaged-member-down/unlisted",
+        desired.host,
+        path=observed.data.path,
+        member_id=observed.data.member_id,
+        cluster_id=observed.data.cluster_id,
+        config_dir=desired.config_dir,
+        state=state,
+        remedy=remedy,
+        move_aside=move_aside_hint(observed),
+    )

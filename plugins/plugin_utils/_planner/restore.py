@@ -1,0 +1,243 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the restore of a whole cluster from a snapshot. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._cluster.lineage import choose_token
+from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
+from ...module_utils._model import ObservedHost
+from ...module_utils._table import variable_option
+from ...module_utils._version import Version
+from .bootstrap import fresh_token
+from .data_directory import space_of
+from .draft import Draft
+from .fencing import find_latest_id
+from .messages import Message, PlanNote, PlanWarning, raise_if_refused
+from .participants import select_proxies
+from .plan import RESTORE, Step, Turn, decommissioned
+from .refusals import Refusal
+from .view import ClusterView
+
+# No cluster writes faster than this for long, so the revisions of a restored cluster are higher than all before.
+_REVISIONS_PER_SECOND = 100_000
+_MIN_REVISION_BUMP = 1_000_000_000
+
+
+def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draft:
+    """Draft a restore: prepare new data while the cluster serves, then restart all members with it together.
+
+    Absent hosts are left out. Their data belongs to the old cluster, with which the new cluster shares no IDs.
+
+    :param is_first_failover: whether the members have been standbys until now.
+    :raises PlanRefused: there is no suitable snapshot, or data would be lost without the user's consent.
+    """
+    raise_if_refused(view, check_source(view))
+    messages = list(_check_data_loss(view))
+    raise_if_refused(view, messages)
+
+    # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
+    blank = {host: decommissioned(observed) for host, observed in view.observed.items()}
+    new, notes = select_proxies(dataclasses.replace(view, observed=blank, members=None))
+    new = new.with_desired(desired for desired in new.desired if desired.name not in view.options.remove)
+    raise_if_refused(view, _check_snapshot_version(new))
+    token = choose_token(
+        fresh_token(view.options.cluster, new.observed),
+        [desired.peer_urls for desired in new.desired],
+        _find_preceding_id(view),
+        is_fenced=bool(view.options.datacenter),
+        is_first_failover=is_first_failover,
+    )
+    ids = {desired.host: member_id(desired.peer_urls, token) for desired in new.desired}
+    new = dataclasses.replace(new, cluster_id=cluster_id(ids.values()))
+    verify = Step(new.desired[0].host, "verify", "writes and reads a key")
+    turns = [
+        *_prepare_data(new, token, _compute_revision_bump(view)),
+        _restart_with_new_data(view, ids),
+        Turn((verify,), "verify that all members have the same data"),
+    ]
+    return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
+
+
+def check_source(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a restore for which no snapshot was found."""
+    source = view.options.source
+    if source.kind:
+        return
+    if source.text:
+        code = "snapshot-missing/uncertain"
+    elif any(observed.data.initialised for observed in view.observed.values()):
+        code = "snapshot-missing/none"
+    else:
+        code = "snapshot-missing/nothing-left"
+    yield Refusal.of(code, view.options.cluster, clusters=source.text)
+
+
+def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
+    """Return the step in which a host makes the snapshot available.
+
+    :param destination: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to the controller.
+    """
+    source = view.options.source
+    place_options = {"file": "snapshot", "data": "backups", "moment": "backups"}
+    options: dict[str, t.Any] = {"source": source.kind, **destination}
+    if source.kind in ("moment", "restic"):
+        names = ("ids", "addresses", "members")
+        options["identity"] = {name: list(getattr(source.identity, name)) for name in names}
+    if source.kind in place_options:
+        options[place_options[source.kind]] = source.place
+    if source.moment:
+        options["moment"] = source.moment
+    elif source.kind == "moment" and source.time >= max(observed.clock for observed in view.observed.values()):
+        options["complete"] = True
+    return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
+
+
+def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterator[Turn]:
+    """Yield the turns that read the snapshot, test it, and make each member's new data from it.
+
+    The snapshot stays on its host, and only passes through the controller for other hosts. In check mode, only the host
+    that tests the snapshot needs it.
+    """
+    source = view.options.source
+    hosts = [desired.host for desired in view.desired]
+    reader = "" if source.kind == "controller" else source.host or hosts[0]
+    tester = reader if reader in hosts else hosts[0]
+    receiving = [host for host in hosts if host == tester or not view.options.check_mode]
+    copy = {"copy_to": ""} if set(receiving) - {reader} else {}
+    if reader and (copy or source.kind != "file"):
+        yield Turn((make_provide_step(view, keep=reader in hosts, **copy),), "the snapshot is read")
+    common = {
+        "initial_cluster": initial_cluster((desired.name, desired.peer_urls) for desired in view.desired),
+        "token": token,
+        "bump": revision_bump,
+        "former_ids": list(source.former_ids),
+        "former_end": list(source.former_end),
+        **({"former_ids_file": ""} if source.kind == "restic" else {}),
+    }
+    steps = []
+    for desired in view.desired:
+        own = {"name": desired.name, "peer_urls": list(desired.peer_urls), "rehearse": desired.host == tester}
+        if desired.host == reader:
+            own.update({"snapshot": source.place} if source.kind == "file" else {"keep": True})
+        elif desired.host not in receiving:
+            own["size"] = source.size
+        own["quota"] = space_of(0, desired.environment).quota
+        steps.append(Step(desired.host, "prepare", "beside the present data", options={**common, **own}))
+    yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
+
+
+def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
+    """Return the turn that replaces the data on the hosts in ``new_ids``.
+
+    The leader stops last, so that it spends no time on a leadership transfer.
+    """
+    leader_id = view.leader_id()
+    leaders = [host for host, observed in view.observed.items() if leader_id and observed.data.member_id == leader_id]
+    leader = next(iter(leaders), "")
+    follower_urls = [url for desired in view.desired if desired.host != leader for url in desired.peer_urls]
+    steps = tuple(
+        Step(
+            host,
+            RESTORE,
+            "takes the new data and starts",
+            bootstrap={},
+            member_id=new_id,
+            options={"stop_after": follower_urls} if host == leader else {},
+        )
+        for host, new_id in new_ids.items()
+    )
+    return Turn(steps, "all members restart with the new data", quorum(len(steps)))
+
+
+def _compute_revision_bump(view: ClusterView) -> int:
+    """Return by how much the restore raises the revision, so that clients never see it decrease."""
+    source = view.options.source
+    age_seconds = max(max(observed.clock for observed in view.observed.values()) - source.time, 0)
+    # After several restores, the cluster may be further ahead than the age of the snapshot suggests.
+    ahead = max((status.revision for _desired, status in view.healthy_voters()), default=0) - source.revision
+    return _MIN_REVISION_BUMP + max(int(age_seconds) * _REVISIONS_PER_SECOND, ahead)
+
+
+def _find_preceding_id(view: ClusterView) -> str:
+    """Return the ID that the ID of the restored cluster has to follow."""
+    restored_ids = view.options.source.former_ids
+    if view.options.datacenter:
+        return find_latest_id(view.observed.values(), restored_ids)
+    known = [*restored_ids, *(known_id for observed in view.observed.values() for known_id in observed.data.ids)]
+    return max(known, key=lambda known_id: int(known_id or "0", 16))
+
+
+def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
+    """Refuse to replace data that is newer than the snapshot, unless the user accepts the loss.
+
+    Check mode changes nothing, so it only warns of what would be refused.
+    """
+    if view.options.source.kind == "data" and view.healthy_voters():
+        yield Refusal.of("quorum-present", view.options.cluster)
+    for risk in _find_risks(view):
+        if view.options.check_mode:
+            yield PlanWarning(f"{risk.reason}. This is only a rehearsal. {risk.remedy}")
+        elif view.options.allow_data_loss:
+            yield PlanWarning(risk.reason)
+        else:
+            yield risk
+    if view.absent:
+        option = variable_option("etcd_replace_members", [host.name for host in view.absent])
+        yield PlanWarning(
+            f"{', '.join(f'{host.host} {host.why}' for host in view.absent)}, and is left out. Its data belongs to "
+            "the former cluster, and a server that is still running there may accept writes, which are lost. Once "
+            f"it is back, run quorum.etcd.site with {option}, which stops it and lets it join"
+        )
+        if view.options.source.kind in ("file", "moment"):  # members take turns with snapshots
+            yield PlanWarning(f"whether {', '.join(host.host for host in view.absent)} has a later backup is not known")
+
+
+def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
+    """Yield the refusals that etcd_allow_data_loss overrides."""
+    if view.options.source.kind != "data":
+        newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
+        if view.healthy_voters():
+            yield _refuse_lost_revisions(view)
+        elif newer:
+            yield Refusal.of("data-would-be-lost/disks", ", ".join(newer))
+    if len(view.absent) >= quorum(len(view.desired) + len(view.absent)):
+        hosts = ", ".join(host.host for host in view.absent)
+        yield Refusal.of("hosts-missing/restore", view.options.cluster, hosts=hosts)
+
+
+def _refuse_lost_revisions(view: ClusterView) -> Refusal:
+    """Refuse to replace the data of a cluster that serves, and say how many revisions would be lost."""
+    source, voters = view.options.source, view.healthy_voters()
+    revision = max(status.revision for _desired, status in voters)
+    is_known = 0 < source.revision <= revision
+    lost = f"{revision - source.revision:,} revisions" if is_known else "everything written since then"
+    lost = f"at most {lost}" if is_known and source.kind == "moment" else lost
+    code = "data-would-be-lost/revisions"
+    if source.foreign:
+        code = "data-would-be-lost/foreign"
+    elif any(view.observed[desired.host].data.restored > source.time for desired, _status in voters):
+        code = "data-would-be-lost/restored"  # the revision has grown by the restore, not by writes
+    return Refusal.of(code, view.options.cluster, revision=f"{revision:,}", lost=lost, foreign=source.foreign)
+
+
+def _may_have_newer_data(observed: ObservedHost) -> bool:
+    """Return whether a host has data. Data of an interrupted restore that no server has used does not count."""
+    # The first leader begins the second term.
+    is_unchanged = observed.files.environment is None or observed.data.last_term == 1
+    never_started = observed.data.restored > 0 and is_unchanged
+    return observed.data.initialised and not observed.unused and not never_started
+
+
+def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
+    """Refuse a snapshot that the desired release cannot read."""
+    version = Version.parse_or_none(view.options.source.version)
+    for desired in view.desired:
+        wanted = Version.parse(desired.version)
+        if version is not None and version[:2] > wanted[:2] >= (3, 6):
+            yield Refusal.of("snapshot-too-new", desired.host, version=version, wanted=wanted, line=version.line)

@@ -1,0 +1,148 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Apply the rules of ``versions.py`` to the members of a cluster. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._instance.environment import listen_addresses, unassigned_addresses
+from ...module_utils._model import Desired, ObservedData, ObservedHost
+from ...module_utils._version import Version
+from .messages import Message, PlanNote, PlanWarning
+from .plan import condition
+from .refusals import Refusal
+from .versions import (
+    FORGETS_V2_KEYS,
+    FORGETS_V2_REQUESTS,
+    PROMOTES,
+    REPLAYS_REMOVALS,
+    UNDECIDED,
+    AgreedVersions,
+    VersionPath,
+    hosts_that_fail_after_removal,
+    version_path,
+)
+from .view import ClusterView
+
+
+def find_agreed_versions(view: ClusterView) -> AgreedVersions:
+    """Return the newest versions that healthy members report. A member that lags reports older versions."""
+    clusters, targets = [], []
+    for observed in view.observed.values():
+        local = observed.local
+        if local is not None and local.healthy and local.versions is not None:
+            clusters.append(Version.parse_or_none(local.versions.cluster))
+            targets.append(Version.parse_or_none(local.status.downgrade if local.status is not None else ""))
+    return AgreedVersions(max(filter(None, clusters), default=None), next(filter(None, targets), None))
+
+
+def find_cluster_version(view: ClusterView) -> Version | None:
+    """Return the cluster version. etcd reports 3.0 until all members have started; then the oldest member counts."""
+    cluster = find_agreed_versions(view).cluster
+    if cluster is None or cluster[:2] > UNDECIDED:
+        return cluster
+    return min(_list_healthy_versions(view), default=None)
+
+
+def forgets_promotions(view: ClusterView) -> bool:
+    """Return whether a healthy member runs a version that forgets the promotion of a learner."""
+    return any(version < PROMOTES for version in _list_healthy_versions(view))
+
+
+def check_version_changes(
+    view: ClusterView, hosts: t.Sequence[Desired], *, has_quorum: bool
+) -> tuple[dict[str, VersionPath], list[Message]]:
+    """Return what each allowed change of version needs, by host, and refusals for the other changes."""
+    agreed = find_agreed_versions(view)
+    paths: dict[str, VersionPath] = {}
+    messages: list[Message] = []
+    for desired in hosts:
+        observed = view.observed[desired.host]
+        before, after = observed.version, Version.parse(desired.version)
+        if before is None or before == after or not observed.data.initialised:
+            continue
+        data = _drop_ignored_v2_keys(desired, observed.data)
+        path = version_path(before, after, agreed, data, allow_downgrade=view.options.allow_downgrade)
+        if not path.code:
+            path = _find_obstacle(view, desired, before, path, has_quorum=has_quorum) or path
+        if path.code:
+            values = {"before": before, "after": after, "old": before.line, "new": after.line, **path.values}
+            messages.append(Refusal.of(path.code, desired.host, **values))
+            continue
+        paths[desired.host] = path
+        note = PlanNote(f"members can be reverted to {before.line} until the last one runs {after.line}")
+        if before[:2] < after[:2] and note not in messages:
+            messages.append(note)
+    return paths, messages
+
+
+def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Refusal]:
+    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log."""
+    cluster = find_cluster_version(view)
+    if cluster is None:
+        return
+    versions = {host: observed.version for host, observed in view.observed.items() if host not in joining}
+    older = [host for host, version in versions.items() if version and version[:2] < FORGETS_V2_REQUESTS]
+    for desired in view.desired:
+        if desired.host not in joining:
+            continue
+        after = Version.parse(desired.version)
+        if not (cluster.major, cluster.minor) <= (after.major, after.minor) <= (cluster.major, cluster.minor + 1):
+            yield Refusal.of("join-version-differs/cluster", desired.host, after=after, line=cluster.line)
+        elif after[:2] >= FORGETS_V2_REQUESTS and older:
+            yield Refusal.of(
+                "join-version-differs/log", desired.host, after=after, line=cluster.line, older=", ".join(older)
+            )
+
+
+def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
+    """Warn if members are removed, or may be in a switchover, while a release with the bug runs."""
+    hosts = hosts_that_fail_after_removal(view.observed)
+    if hosts and (view.options.datacenter or view.options.remove or view.options.replace):
+        yield PlanWarning(
+            f"{', '.join(hosts)}: etcd before {REPLAYS_REMOVALS} may not start again after a member was removed, "
+            f"which a switchover does, too. Upgrade to {REPLAYS_REMOVALS} or newer first"
+        )
+
+
+def _find_obstacle(
+    view: ClusterView, desired: Desired, before: Version, path: VersionPath, *, has_quorum: bool
+) -> VersionPath | None:
+    """Return a refused path if the state of the member or the cluster prevents a change that etcd itself allows."""
+    observed, after = view.observed[desired.host], Version.parse(desired.version)
+    if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):
+        return VersionPath("upgrade-with-authentication")
+    if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < FORGETS_V2_KEYS <= after[:2]:
+        return VersionPath("v2-api-enabled")
+    if path.snapshot and condition(observed) == "unmanaged":
+        return VersionPath("adoption-before-upgrade")
+    if path.snapshot and not has_quorum:
+        return VersionPath("snapshot-needs-quorum", {"path": observed.data.path, "index": path.snapshot})
+    if path.snapshot and (addresses := _find_lost_addresses(desired, observed)):
+        return VersionPath("address-before-upgrade", {"addresses": ", ".join(addresses)})
+    if path.downgrade and observed.process is None:
+        return VersionPath("downgrade-needs-member", {"service": desired.service})
+    return None
+
+
+def _find_lost_addresses(desired: Desired, observed: ObservedHost) -> tuple[str, ...]:
+    """Return the addresses that the host no longer has, and that only the previous configuration listens on."""
+    before = listen_addresses(observed.files.unit or "", observed.files.environment or {})
+    after = listen_addresses(desired.unit, desired.environment)
+    return unassigned_addresses([address for address in before if address not in after], observed.system.addresses)
+
+
+def _drop_ignored_v2_keys(desired: Desired, data: ObservedData) -> ObservedData:
+    """Return the data without v2 keys if etcd is configured to ignore them."""
+    skips_check = desired.environment.get("ETCD_V2_DEPRECATION") == "write-only-skip-check"
+    return dataclasses.replace(data, v2_keys=False) if skips_check else data
+
+
+def _list_healthy_versions(view: ClusterView) -> list[Version]:
+    """Return the versions that the healthy servers run."""
+    versions = [observed.version for host, observed in view.observed.items() if view.is_healthy(host)]
+    return [version for version in versions if version is not None]

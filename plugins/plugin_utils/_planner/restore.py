@@ -11,6 +11,7 @@ import typing as t
 
 from ...module_utils._cluster.lineage import choose_token
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
+from ...module_utils._errors import InvalidInput
 from ...module_utils._model import ObservedHost
 from ...module_utils._table import variable_option
 from ...module_utils._version import Version
@@ -36,6 +37,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
 
     :param is_first_failover: whether the members have been standbys until now.
     :raises PlanRefused: there is no suitable snapshot, or data would be lost without the user's consent.
+    :raises InvalidInput: no member would be left.
     """
     raise_if_refused(view, check_source(view))
     messages = list(_check_data_loss(view))
@@ -45,6 +47,8 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     blank = {host: decommissioned(observed) for host, observed in view.observed.items()}
     new, notes = select_proxies(dataclasses.replace(view, observed=blank, members=None))
     new = new.with_desired(desired for desired in new.desired if desired.name not in view.options.remove)
+    if not new.desired:
+        raise InvalidInput("etcd_remove_members names every member, so no host is left for the restored cluster.")
     raise_if_refused(view, _check_snapshot_version(new))
     token = choose_token(
         fresh_token(view.options.cluster, new.observed),

@@ -8,8 +8,12 @@ from __future__ import annotations
 
 import dataclasses
 
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.fencing import find_latest_id, find_lost_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._status.table import table
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
@@ -99,3 +103,9 @@ def test_a_restore_follows_its_own_cluster_and_not_the_greatest_id() -> None:
     assert find_latest_id([], [own, "9"]) == own
     seen = dataclasses.replace(hosts[0], fence=ObservedFence(related_ids=(later,)))
     assert find_latest_id([seen, hosts[1]], [own]) == later
+
+
+def test_a_restore_without_any_member_does_not_search_for_a_token() -> None:
+    source = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db")
+    with pytest.raises(InvalidInput, match="names every member"):
+        Scene().plan(operation=RESTORE, source=source, allow_data_loss=True, remove=("etcd1", "etcd2", "etcd3"))

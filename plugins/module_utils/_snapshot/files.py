@@ -126,7 +126,11 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     newest_first = _of_any_name(directory, newest, now - keep)
     least = least_kept([snapshot.time for snapshot in newest_first], keep, now, least)
     kept = {snapshot.path for snapshot in newest_first[:least]}
-    kept.update([snapshot.path for snapshot in newest_first if snapshot.proven][:1])
+    proven = [snapshot for snapshot in newest_first if snapshot.proven]
+    # A clock that was wrong can make an older state look like the newest state.
+    of_same_id = [snapshot for snapshot in proven if snapshot.cluster_id == newest.cluster_id]
+    furthest = sorted(of_same_id, key=lambda snapshot: snapshot.revision, reverse=True)
+    kept.update(snapshot.path for snapshot in (*proven[:1], *furthest[:1]))
     old = [snapshot.path for snapshot in newest_first if now - snapshot.time > keep and snapshot.path not in kept]
     for path in old:
         for file in (path, f"{path}.json"):

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import typing as t
 
 from ...module_utils._archive.pieces import joined
@@ -22,7 +23,7 @@ from .._desired.variables import cluster_id_of, ids_of
 from .._findings.findings import APPLIED, Server, findings_of
 from .._planner.fencing import describe_lost, describe_problems, find_lost_members
 from .._planner.split import label_clusters
-from .._restore_source import HostBackup, backups_on, own_backups
+from .._restore_source import HostBackup, backups_on, newest_snapshot, own_backups
 from .._tls.own import first_expiry
 
 _CHANGES = 3  # shown
@@ -135,11 +136,11 @@ class ClusterStatus:
     parts: tuple[ClusterStatus, ...] = ()
 
 
-def _backup(own: t.Sequence[HostBackup]) -> Backup | None:
-    taken = [(host, backup) for host, backup in own if backup.time]
-    if not taken:
+def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
+    found = newest_snapshot(own, now)
+    if found is None:
         return None
-    host, newest = max(taken, key=lambda pair: pair[1].time)
+    host, newest = found
     count = sum(backup.count for _host, backup in own)
     return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count)
 
@@ -300,7 +301,7 @@ def _status_of(
         quorum=True if listed else _quorum_unlisted(observed, absent),
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
-        backup=_backup(own),
+        backup=_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
         other_backups=sum(backup.count for pair in kept if pair not in own for backup in pair[1:]),
         backup_failed=tuple(host for host, backup in backups.items() if backup.failed),
         backup_units=tuple(

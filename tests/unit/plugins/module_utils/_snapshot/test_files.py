@@ -151,3 +151,10 @@ def test_clusters_with_similar_names_have_files_of_their_own() -> None:
         "my_cluster",
         "n1.example.com",
     ]
+
+
+def test_the_newest_proven_state_stays_if_a_clock_was_ahead(tmp_path: Path) -> None:
+    write(tmp_path, 900 * DAY, revision=2)
+    furthest = write(tmp_path, 3 * DAY, revision=9)
+    taken = write(tmp_path, 20 * DAY, revision=10, proven=False)
+    assert furthest.path not in prune(str(tmp_path), taken, DAY, 20 * DAY)

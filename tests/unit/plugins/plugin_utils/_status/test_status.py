@@ -481,3 +481,14 @@ def test_backups_on_a_share_that_does_not_answer_are_unknown() -> None:
     text = text_with(dataclasses.replace(host(3), backup=ObservedBackup(problem="/mnt/nas did not answer.")))
     assert "BACKUPS UNKNOWN on h3: /mnt/nas did not answer." in text
     assert "backup: not known" in text
+
+
+def test_the_newest_backup_is_not_that_of_a_clock_that_was_ahead() -> None:
+    ahead = ObservedBackup("/b/ahead.db", time=9000.0, revision=2, count=1, identity=OWN)
+    newest = dataclasses.replace(ahead, path="/b/newest.db", time=900.0, revision=7)
+    backups = {1: ahead, 2: newest}
+    found = status_of(
+        {f"etcd{number}": dataclasses.replace(host(number), backup=backups[number]) for number in backups}
+    )
+    assert found.backup is not None
+    assert found.backup.path == newest.path

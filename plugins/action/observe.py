@@ -32,7 +32,7 @@ _SAME = (
 )
 NEEDED = (
     *(*_SAME, "install", "release", "settings", "user", "auth_user", "restore", "client_port", "peer_port", "firewall"),
-    *("python_client", "python_requirements", "reached_at"),
+    *("python_client", "python_requirements", "reached_at", "failover_to"),
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )

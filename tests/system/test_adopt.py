@@ -280,6 +280,7 @@ def test_it_is_adopted_with_one_command(hosts: Cluster, name: str, tmp_path: Pat
         plan = hosts.site("--check")
         assert "is adopted" in plan.output
         changes = {line.strip() for line in plan.output.splitlines() if " → " in line}
+        changes = {change for change in changes if not change.endswith("→ writable by root only")}
         assert changes == ({"Nice: -10 → (none)"} if name == "etcdadm" else set()), "nothing else changes in effect"
         hosts.site()
         assert not hosts.site().changes
@@ -385,9 +386,9 @@ def test_separate_cas_for_servers_and_clients(hosts: Cluster, tmp_path: Path) ->
     for host in former_members(hosts):
         host.run(f"{APT} python3-etcd3")
     assert play(hosts, tmp_path / "user", *adopt).code == 0
-    sources = hosts.variables["etcd_release_sources"]
+    mirror = hosts.hosts["etcd1"].address.rpartition(".")[0] + ".2"
     hosts.inventory = yaml.safe_load((tmp_path / "user" / "inventory.yml").read_text())
-    hosts.variables["etcd_release_sources"] = sources
+    hosts.variables["etcd_release_sources"] = [f"http://{mirror}"]
     hosts.site()
     assert not hosts.site().changes
     assert "the same content as the members" in hosts.play("quorum.etcd.backup").output

@@ -14,8 +14,10 @@ from __future__ import annotations
 import functools
 import hashlib
 import itertools
+import re
 import typing as t
 
+CLUSTER_ID = re.compile(r"[0-9a-f]{1,16}")
 _ID_COUNT = 1 << 64
 
 STEP = 1 << 46

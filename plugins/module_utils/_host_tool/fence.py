@@ -62,7 +62,7 @@ def _check_start(options: t.Mapping[str, str]) -> int:
 
 
 def _watch(options: t.Mapping[str, str]) -> int:
-    """Check the member until it has to stop. Log each problem when it begins, and when all have ended."""
+    """Check the member until the member has to stop. Log each new problem, and the end of the last problem."""
     tool = _identify_tool()
     reported: tuple[str, ...] = ()
     # The first check is brief: systemd before 243 ignores the check before the start.

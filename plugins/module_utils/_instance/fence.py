@@ -15,13 +15,12 @@ import typing as t
 from .._cluster.fencing import LocalMember, Peer, find_problems, override_path, reason_to_stay_down, reason_to_stop
 from .._cluster.lineage import is_related
 from .._errors import DataError, QuorumError
-from .._files import names_in
 from .._model import ObservedFence
 from .datadir import members_in
 from .fence_probe import build_context, survey
 from .fence_record import PEER_URL, read_record
 from .peer_tls import peer_connection
-from .wal import identity
+from .wal import identity, segments
 
 _READ_ATTEMPTS = 3
 _READ_PAUSE_SECONDS = 0.1
@@ -38,14 +37,14 @@ def check(
     is_running: bool,
     seconds: float,
 ) -> ObservedFence:
-    """Ask the other members, and decide whether this member may run. A member without data always may.
+    """Ask the other members, and decide whether this member may run. A member without data may always run.
 
     :param on_host: converts a path of the server to a path on this host.
     :param seconds: how long to wait for an answer.
     """
     observed = ObservedFence(read_record(data_dir))
     try:
-        if not any(name.endswith(".wal") for name in names_in(wal_dir)):
+        if not segments(wal_dir):
             return observed
         member, peers = _read_membership(data_dir, wal_dir, observed)
         context = build_context(peer_connection(environment, on_host))

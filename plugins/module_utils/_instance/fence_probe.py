@@ -12,7 +12,6 @@ import dataclasses
 import functools
 import http.client
 import json
-import re
 import socket
 import ssl
 import typing as t
@@ -21,13 +20,13 @@ import urllib.parse
 from .._client.gateway import tls_context
 from .._client.transport import Connection
 from .._cluster.fencing import Answer, LocalMember, Peer, is_suspicious
+from .._cluster.lineage import CLUSTER_ID
 from .._waiting import started
 
 _MEMBERS_PATH = "/members"
 # etcd answers this request only after a linearizable read, so the answer proves that the cluster has quorum.
 _QUORUM_PATH = "/downgrade/enabled"
 _CLUSTER_ID_HEADER = "X-Etcd-Cluster-ID"
-_CLUSTER_ID = re.compile(r"[0-9a-f]{1,16}")
 _MAX_BODY_BYTES = 1 << 20
 _X509_V_FLAG_NO_CHECK_TIME = 0x200000  # from OpenSSL; Python has no name for it
 
@@ -54,7 +53,7 @@ def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext
 
 
 def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], seconds: float) -> list[Answer]:
-    """Update the answers in parallel. An answer stays as it is if its request takes too long."""
+    """Update the answers in parallel. Keep the previous answer of a peer that takes longer than ``seconds``."""
     futures = [started(functools.partial(ask, answer)) for answer in answers]
     concurrent.futures.wait(futures, seconds)
     return [future.result() if future.done() else answer for future, answer in zip(futures, answers)]
@@ -100,7 +99,7 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
         connection.request("GET", path)
         response = connection.getresponse()
         cluster_id = response.getheader(_CLUSTER_ID_HEADER, "")
-        if response.status != http.client.OK or not _CLUSTER_ID.fullmatch(cluster_id):
+        if response.status != http.client.OK or not CLUSTER_ID.fullmatch(cluster_id):
             raise ValueError(f"unexpected response with status {response.status}")
         return cluster_id, response.read(_MAX_BODY_BYTES)
 
@@ -109,7 +108,7 @@ def _diagnose(url: str, seconds: float) -> str:
     """Find out why a connection was closed. Return an empty string if no server is behind the port.
 
     A server that is shutting down, and a container engine's proxy without its container, also close connections. Unlike
-    a server that rejects the member, they take no part in a TLS handshake.
+    a server that rejects the member, neither takes part in a TLS handshake.
     """
     parts = urllib.parse.urlsplit(url)
     uses_tls = parts.scheme == "https"

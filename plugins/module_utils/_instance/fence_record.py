@@ -16,6 +16,7 @@ import json
 import os
 import re
 
+from .._cluster.lineage import CLUSTER_ID
 from .._files import write_whole
 from .._model import FenceRecord, decode, encode
 from .._owner_files import read_file
@@ -24,7 +25,6 @@ from .._snapshot.files import restored
 
 FILE_NAME = "fencing.json"
 _MAX_FILE_BYTES = 1 << 20
-_CLUSTER_ID = re.compile(r"[0-9a-f]{1,16}")
 PEER_URL = re.compile(r"https?://(?:[\w.-]+|\[[0-9a-fA-F:.]+\]):\d{1,5}/?", re.ASCII)
 
 
@@ -36,7 +36,7 @@ def read_record(data_dir: str) -> FenceRecord:
         record = decode(FenceRecord, json.loads(read_file(os.path.join(data_dir, FILE_NAME), _MAX_FILE_BYTES)))
     return FenceRecord(
         {name: url for name, url in sorted(record.members.items()) if PEER_URL.fullmatch(url)},
-        tuple(sorted(set(filter(_CLUSTER_ID.fullmatch, record.former_ids)))),
+        tuple(sorted(set(filter(CLUSTER_ID.fullmatch, record.former_ids)))),
     )
 
 

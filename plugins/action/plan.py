@@ -19,7 +19,7 @@ from ..plugin_utils._compat import as_data, raw_variables
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._host_plan import tasks_of
-from ..plugin_utils._hosts import OBSERVED, PlayHost, known_hosts, play_hosts
+from ..plugin_utils._hosts import OBSERVED, PlayHost, play_hosts
 from ..plugin_utils._inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, keep_out
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.refusals import refusal_headline
@@ -104,7 +104,7 @@ class ActionModule(Action):
         def open_directory(host: str, path: str) -> Directory:
             return directory_of(self._loader, self._templar, variables_of(host), path)
 
-        hosts = play_hosts(known_hosts(arguments["hosts"], variables, variables_of), variables)
+        hosts = play_hosts(arguments["hosts"], variables, variables_of)
         return Run(
             arguments["operation"],
             hosts,
@@ -143,7 +143,7 @@ def round_of(members: t.Iterable[PlayHost], former: Parts) -> int | None:
     """
     for member in members:
         part = former.get(member.known.host)
-        if part and member.shown and member.shown["nonce"] != part.get("nonce"):
+        if part and member.observed is not None and member.observed.nonce != part.get("nonce"):
             return int(part["round"]) + 1
     return None
 

@@ -15,7 +15,7 @@ from ..plugin_utils._action import Action, Result
 from ..plugin_utils._clusters import read_spec
 from ..plugin_utils._compat import raw_variables
 from ..plugin_utils._desired.errors import fatal
-from ..plugin_utils._hosts import PlayHost, known_hosts, play_hosts
+from ..plugin_utils._hosts import PlayHost, play_hosts
 from ..plugin_utils._output import show
 from ..plugin_utils._planner.reboots import ALL, Group, Place, Reboots, plan_reboots
 from ..plugin_utils._task_variables import refuse_free, variables_in
@@ -31,8 +31,8 @@ class ActionModule(Action):
             return step_of(variables[arguments["plan"]], arguments["turn"], variables)
         refuse_free(self._task)
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
-        known = known_hosts(arguments["hosts"], variables, variables_of)
-        planned = plan(play_hosts(known, variables), arguments, variables["hostvars"])
+        hosts = play_hosts(arguments["hosts"], variables, variables_of)
+        planned = plan(hosts, arguments, variables["hostvars"])
         show(planned.text)
         refused = {
             host: {"msg": str(refusal), "refusals": refusal.details["refusals"]}

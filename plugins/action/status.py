@@ -10,10 +10,9 @@ import os
 import time
 import typing as t
 
-from ..module_utils._finding import ObservedPerformance
-from ..module_utils._model import decode, encode
+from ..module_utils._model import encode
 from ..plugin_utils._action import Action, Result
-from ..plugin_utils._hosts import PlayHost, known_hosts, play_hosts
+from ..plugin_utils._hosts import PlayHost, VariablesOf, play_hosts
 from ..plugin_utils._inventory_dir import inventory_sources, keep_out
 from ..plugin_utils._output import show
 from ..plugin_utils._status.status import ClusterStatus, cluster_status
@@ -45,24 +44,20 @@ class ActionModule(Action):
 def statuses(
     hosts: t.Sequence[str],
     variables: t.Mapping[str, t.Any],
-    variables_of: t.Callable[[str], t.Mapping[str, t.Any]] | None = None,
+    variables_of: VariablesOf | None = None,
 ) -> tuple[ClusterStatus, ...]:
-    """The status of each cluster of which a host is in the play, in the order of their first hosts."""
+    """Return the status of each cluster that has a host in the play, in the order of their first hosts."""
     selected = set(map(str, variables["ansible_play_hosts_all"]))
     clusters: dict[str, list[PlayHost]] = {}
-    for play_host in play_hosts(known_hosts(hosts, variables, variables_of), variables):
+    for play_host in play_hosts(hosts, variables, variables_of):
         clusters.setdefault(play_host.known.cluster, []).append(play_host)
     return tuple(
         cluster_status(
             name,
-            {host.known.host: shown for host in members for shown in [host.observed] if shown is not None},
-            {host.known.host: host.absent for host in members if host.shown is None},
+            {host.known.host: host.observed for host in members if host.observed is not None},
+            {host.known.host: host.absent for host in members if host.observed is None},
             {host.known.host: host.known.name for host in members},
-            {
-                host.known.host: decode(ObservedPerformance, host.shown["performance"])
-                for host in members
-                if host.shown and host.shown.get("performance")
-            },
+            {host.known.host: host.performance for host in members if host.performance is not None},
         )
         for name, members in clusters.items()
         if any(host.known.host in selected for host in members)

@@ -19,7 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 
 from ..module_utils._model import Desired, ObservedHost, ValidationError
 from ._clusters import Evaluate, gather, is_complete, read_spec, refuse
-from ._compat import command_line_option, raw_variables
+from ._compat import command_line_option
 from ._desired.datacenters import check_failover, check_switchover
 from ._desired.member import desired_member
 from ._desired.tls import next_change
@@ -112,10 +112,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         refuse(cluster, cluster.errors)
     if cluster.operation == DESTROY:
         refuse_unknown(cluster, run.hosts)
-    hostvars = run.variables["hostvars"]
-    inventories = {
-        os.path.basename(raw_variables(hostvars, host).get("inventory_file") or "") for host in cluster.observed
-    }
+    inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
     cluster = with_own_copies(cluster, inventories - {""})
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):

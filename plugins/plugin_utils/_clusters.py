@@ -14,7 +14,7 @@ import typing as t
 
 from ..module_utils._cluster.quorum import listed_members
 from ..module_utils._errors import InvalidInput, Refused
-from ..module_utils._model import ObservedEndpoint, ObservedHost, ValidationError, decode
+from ..module_utils._model import ObservedHost, ValidationError
 from ..module_utils._version import Version
 from ._desired.datacenters import with_roles
 from ._desired.errors import fatal, invalid
@@ -54,7 +54,7 @@ def gather(
     if failed:
         headline = refusal_headline(name, again=rounds > 0)
         raise fatal("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
-    observed = {host.known.host: shown for host in members for shown in [host.observed] if shown is not None}
+    observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
     steps, found = describe(present, observed, evaluate, in_steps=operation == CONVERGE)
     changes = operation in (RESTORE, SWITCHOVER)
@@ -85,11 +85,12 @@ def describe(
     errors: dict[ValidationError, None] = {}
 
     def spec_of(host: PlayHost, version: str) -> MemberSpec | None:
-        known, variables = host.known, host.spec or {}
+        known = host.known
         address = joining_address(observed[known.host], observed.values()) or host.address
-        if (version, address) != (str(variables.get("version")), host.address):
-            variables = evaluate(known.host, version, address)
-        spec, wrong = read(known.host, known.machine, variables)
+        if (version, address) == (str((host.spec or {}).get("version")), host.address):
+            spec, wrong = host.parsed_spec
+        else:
+            spec, wrong = read(known.host, known.machine, evaluate(known.host, version, address))
         errors.update(dict.fromkeys(wrong))
         return spec
 
@@ -125,9 +126,9 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
         return ()
     through = filter(None, map(Version.parse_or_none, members[0][1].upgrade_through))
     versions = versions_on_the_way(min(present), max(desired), through)
-    shown = [host.shown or {} for host, _spec in members if host.version]
-    serves = any((own["local"] or {}).get("members") for own in shown)
-    is_managed = all(own["files"]["environment"] is not None for own in shown)
+    running = [host.observed for host, _spec in members if host.version and host.observed is not None]
+    serves = any(observed.local is not None and observed.local.members for observed in running)
+    is_managed = all(observed.files.environment is not None for observed in running)
     return tuple(map(str, versions if (serves and is_managed) or not versions else (min(present), *versions)))
 
 
@@ -146,8 +147,8 @@ def in_one_place(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
 
 
 def read_spec(host: PlayHost) -> MemberSpec | None:
-    """The spec of a host; ``None`` without its variables, or with errors in them, which its cluster's plan reports."""
-    return read(host.known.host, host.known.machine, host.spec)[0] if host.spec is not None else None
+    """Return the spec of a host, or ``None`` if the host is absent or has errors, which its cluster's plan reports."""
+    return host.parsed_spec[0]
 
 
 def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
@@ -168,7 +169,7 @@ def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...
     """
     clusters_by_members: dict[frozenset[str], dict[str, list[str]]] = {}
     for host in hosts:
-        local = decode(ObservedEndpoint, host.shown["local"]) if host.shown and host.shown.get("local") else None
+        local = host.observed.local if host.observed is not None else None
         members = frozenset(member.id for member in (local.members or local.last_known or ())) if local else frozenset()
         if len(members) > 1:
             clusters_by_members.setdefault(members, {}).setdefault(host.known.cluster, []).append(host.known.host)

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import functools
 import hashlib
 import json
 import os
@@ -17,11 +19,16 @@ from ansible.parsing.dataloader import DataLoader
 
 from ..module_utils._cluster.quorum import listed_members
 from ..module_utils._files import read_text
-from ..module_utils._model import ObservedHost, ObservedSystem, decode
+from ..module_utils._finding import ObservedPerformance
+from ..module_utils._model import ObservedHost, ValidationError, decode
 from ._compat import raw_variables
 from ._desired.errors import fatal
+from ._desired.parse import read
+from ._desired.variables import MemberSpec
 
 OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
+
+VariablesOf = t.Callable[[str], t.Mapping[str, t.Any]]  # returns the variables of a host
 
 # Signs of this collection's variables in a file. A vault may contain some.
 _VARIABLES = re.compile(r"\b(etcd|dnsmasq)_\w|\A\$ANSIBLE_VAULT")
@@ -36,80 +43,148 @@ class KnownHost(t.NamedTuple):
     machine: str = ""
 
 
-class PlayHost(t.NamedTuple):
+@dataclasses.dataclass(frozen=True)
+class PlayHost:
     """One host as this play knows it.
 
-    ``spec`` and ``shown`` (the result of ``server_info``) are either both set, or ``absent`` has the reason, to be
-    read after the host's name. ``failed``: the host was reached, but failed in an earlier task. ``version`` is that of
-    its member, and ``address`` its default address. ``follows``: its variables depend on the version of its cluster.
-    ``client_missing``: to be observed, it needs another client library.
+    Either ``spec`` and ``observed`` are both set, or ``absent`` has the reason, to be read after the host's name.
+
+    :param spec: the evaluated variables, by the fields of ``MemberSpec``.
+    :param failed: whether the host was reached, but failed in an earlier task.
+    :param version: the version of the host's member.
+    :param address: the host's default address.
+    :param follows: whether the host's variables depend on the version of its cluster.
+    :param client_missing: whether the host needs another client library before it can be observed.
+    :param performance: the measurements, which only ``quorum.etcd.status`` asks for.
     """
 
     known: KnownHost
     spec: t.Mapping[str, t.Any] | None = None
-    shown: t.Mapping[str, t.Any] | None = None
+    observed: ObservedHost | None = None
     absent: str = ""
     failed: bool = False
     version: str = ""
     address: str = ""
     follows: bool = False
     client_missing: bool = False
+    performance: ObservedPerformance | None = None
+    inventory_file: str = ""
 
-    @property
-    def observed(self) -> ObservedHost | None:
-        """The decoded observation. Decoding is slow for many hosts and is not cached."""
-        return None if self.shown is None else decode(ObservedHost, self.shown)
+    @functools.cached_property
+    def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
+        """The ``MemberSpec``, or the errors in the variables. An absent host has neither."""
+        return (None, ()) if self.spec is None else read(self.known.host, self.known.machine, self.spec)
 
 
-def known_hosts(
-    hosts: t.Iterable[str],
-    variables: t.Mapping[str, t.Any],
-    variables_of: t.Callable[[str], t.Mapping[str, t.Any]] | None = None,
-) -> tuple[KnownHost, ...]:
-    """The hosts in the given order. ``variables`` are the task's. ``variables_of`` a host that was not observed are
-    ``hostvars`` by default.
+class _HostRecord(t.NamedTuple):
+    """What Ansible has stored for a host: the variables before evaluation, and the role's registered result."""
 
-    Without hosts on which the role does not run because of a condition, unless etcd lists their members.
+    variables: t.Mapping[str, t.Any]
+    result: t.Mapping[str, t.Any]
+    observed: ObservedHost | None
 
-    Reading the variables of a host takes about a millisecond, so this is done once for a play, not by each host.
+
+def play_hosts(
+    hosts: t.Iterable[str], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None = None
+) -> tuple[PlayHost, ...]:
+    """Return the hosts of ``known_hosts`` with their observations, or with the reasons why they have none.
 
     :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
     """
-    hosts, hostvars = tuple(dict.fromkeys(hosts)), variables["hostvars"]
+    records = _read_records(hosts, variables["hostvars"])
+    active = set(map(str, variables["ansible_play_hosts"]))
+    everyone = set(map(str, variables["ansible_play_hosts_all"]))
+    acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
+
+    def play_host(known: KnownHost) -> PlayHost:
+        record = records[known.host]
+        # Observations of earlier batches are out of date.
+        if known.host in acting and record.result.get("spec"):
+            return _observed_host(known, record)
+        if known.host not in everyone or known.host in acting:
+            return PlayHost(known, absent="was excluded from this run")
+        if known.host in active:
+            return PlayHost(known, absent="is in another batch of this run")
+        if record.result.get("unreachable"):
+            return PlayHost(known, absent="is unreachable")
+        return PlayHost(known, absent="failed in an earlier task", failed=True)
+
+    return tuple(map(play_host, _identify(records, variables, variables_of)))
+
+
+def known_hosts(
+    hosts: t.Iterable[str], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None = None
+) -> tuple[KnownHost, ...]:
+    """Return the cluster and the member name of each host, in the given order.
+
+    A host on which a condition keeps the role from running is left out, unless etcd lists its member.
+
+    :param variables: the variables of the task.
+    :param variables_of: returns the variables of a host that was not observed. The default is ``hostvars``, which lacks
+        the defaults of the role.
+    :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
+    """
+    return _identify(_read_records(hosts, variables["hostvars"]), variables, variables_of)
+
+
+def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRecord]:
+    """Read the variables of each host and decode its observation. Each of these takes about a millisecond.
+
+    :raises InvalidInput: a host is not in the inventory.
+    """
+    hosts = tuple(dict.fromkeys(hosts))
     unknown = [host for host in hosts if host not in hostvars]
     if unknown:
         raise fatal("etcd_hosts/unknown", hosts=", ".join(unknown))
-    variables_of = variables_of or hostvars.__getitem__
-    raw = {host: raw_variables(hostvars, host) for host in hosts}
+    records = {}
+    for host in hosts:
+        variables = raw_variables(hostvars, host)
+        result = variables.get(OBSERVED) or {}
+        observed = decode(ObservedHost, result["server"]) if result.get("server") else None
+        records[host] = _HostRecord(variables, result, observed)
+    return records
+
+
+def _identify(
+    records: t.Mapping[str, _HostRecord], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None
+) -> tuple[KnownHost, ...]:
+    """Return the result of ``known_hosts`` for records that were already read."""
+    variables_of = variables_of or variables["hostvars"].__getitem__
     running = set(map(str, variables.get("ansible_play_hosts", ())))
     batch = running.intersection(map(str, variables.get("ansible_play_batch", running)))
-    left_out = {host for host in running.intersection(hosts) if _is_left_out(raw[host], in_batch=host in batch)}
-    left_out |= {host for host in hosts if host not in batch and getattr(variables_of(host), "left_out", False)}
-    shown = [(host_variables.get(OBSERVED) or {}).get("server") for host_variables in raw.values() if left_out]
+    left_out = {host for host in running.intersection(records) if _is_left_out(records[host], in_batch=host in batch)}
+    left_out |= {host for host in records if host not in batch and getattr(variables_of(host), "left_out", False)}
+    observations = [record.observed for record in records.values() if record.observed] if left_out else []
     # Host by host: members of several clusters may have the same ID.
-    listed = {member.name for server in shown if server for member in listed_members([decode(ObservedHost, server)])}
+    listed = {member.name for observed in observations for member in listed_members([observed])}
     return tuple(
-        _known_host(host, raw[host].get(OBSERVED) or {}, variables_of)
-        for host in hosts
+        _known_host(host, record, variables_of)
+        for host, record in records.items()
         if host not in left_out or member_name(host, variables_of(host)) in listed
     )
 
 
-def _is_left_out(raw: t.Mapping[str, t.Any], *, in_batch: bool) -> bool:
-    """Whether the role does not run on a host though nothing has failed there. Tasks of an imported role are skipped,
-    and an included one has none.
+def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
+    """Return whether the role does not run on a host although nothing has failed there.
+
+    The tasks of an imported role are skipped on such a host, and an included role has no tasks for it.
     """
-    observed = raw.get(OBSERVED)
-    return bool(observed.get("skipped")) if observed else in_batch and not raw.get("ansible_failed_result")
+    if record.result:
+        return bool(record.result.get("skipped"))
+    return in_batch and not record.variables.get("ansible_failed_result")
 
 
-def _known_host(
-    host: str, observed: t.Mapping[str, t.Any], variables_of: t.Callable[[str], t.Mapping[str, t.Any]]
-) -> KnownHost:
-    """A host that was not observed has its inventory variables, which may need facts that are missing."""
-    spec = observed.get("spec")
-    if spec:
-        return KnownHost(host, str(spec["cluster"]), str(spec["name"]), _machine(observed["server"]))
+def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> KnownHost:
+    """Identify a host by its spec, or by its inventory variables if it was not observed.
+
+    :raises InvalidInput: the name of the cluster cannot be evaluated, for example because facts are missing.
+    """
+    spec = record.result.get("spec")
+    if spec and record.observed is not None:
+        # Machines from the same image may share a hostname and an internal address, so all addresses count.
+        system = record.observed.system
+        machine = " ".join((system.hostname, *sorted(system.addresses)))
+        return KnownHost(host, str(spec["cluster"]), str(spec["name"]), machine)
     host_variables = variables_of(host)
     try:
         cluster = str(host_variables.get("etcd_cluster_name", "etcd"))
@@ -118,44 +193,21 @@ def _known_host(
     return KnownHost(host, cluster, member_name(host, host_variables))
 
 
-def _machine(shown: t.Mapping[str, t.Any]) -> str:
-    """Machines from the same image may share a hostname and an internal address, so all addresses count."""
-    system = decode(ObservedSystem, shown["system"])
-    return " ".join((system.hostname, *sorted(system.addresses)))
-
-
-def play_hosts(all_hosts: t.Iterable[KnownHost], variables: t.Mapping[str, t.Any]) -> tuple[PlayHost, ...]:
-    """The hosts with what was observed of them. ``variables`` are the task's.
-
-    A role's defaults are not visible for other hosts: hosts that were not observed count with their inventory
-    variables.
-    """
-    active = set(map(str, variables["ansible_play_hosts"]))
-    everyone = set(map(str, variables["ansible_play_hosts_all"]))
-    acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
-
-    def play_host(known: KnownHost) -> PlayHost:
-        observed = raw_variables(variables["hostvars"], known.host).get(OBSERVED) or {}
-        # Observations of earlier batches are out of date.
-        if known.host in acting and observed.get("spec"):
-            return PlayHost(
-                known,
-                spec=observed["spec"],
-                shown=observed["server"],
-                version=observed.get("version", ""),
-                address=observed.get("address", ""),
-                follows=bool(observed.get("follows")),
-                client_missing=bool(observed.get("client_missing")),
-            )
-        if known.host not in everyone or known.host in acting:
-            return PlayHost(known, absent="was excluded from this run")
-        if known.host in active:
-            return PlayHost(known, absent="is in another batch of this run")
-        if observed.get("unreachable"):
-            return PlayHost(known, absent="is unreachable")
-        return PlayHost(known, absent="failed in an earlier task", failed=True)
-
-    return tuple(map(play_host, all_hosts))
+def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
+    """Convert the record of a host that was observed in the current batch."""
+    result = record.result
+    performance = result["server"].get("performance")
+    return PlayHost(
+        known,
+        spec=result["spec"],
+        observed=record.observed,
+        version=result.get("version", ""),
+        address=result.get("address", ""),
+        follows=bool(result.get("follows")),
+        client_missing=bool(result.get("client_missing")),
+        performance=decode(ObservedPerformance, performance) if performance else None,
+        inventory_file=record.variables.get("inventory_file") or "",
+    )
 
 
 def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
@@ -179,12 +231,13 @@ def unread_variables(
     :param started: the playbooks on the command line.
     """
     sources = [source for source in variables.get("ansible_inventory_sources") or () if os.path.exists(source)]
-    read = [variables["playbook_dir"], *(path if os.path.isdir(path) else os.path.dirname(path) for path in sources)]
+    beside_sources = [path if os.path.isdir(path) else os.path.dirname(path) for path in sources]
+    searched = [variables["playbook_dir"], *beside_sources]
     playbooks = started if isinstance(started, (list, tuple)) else ()
     # A playbook of a collection has no path, so it counts as one in the working directory.
     places = {os.path.realpath(os.path.dirname(os.path.abspath(playbook))) for playbook in playbooks}
     groups = [name for name, members in variables["groups"].items() if set(members) & set(hosts)]
-    for directory_beside in sorted(places - {os.path.realpath(directory) for directory in read}):
+    for directory_beside in sorted(places - {os.path.realpath(directory) for directory in searched}):
         for folder, names in (("group_vars", groups), ("host_vars", hosts)):
             for name in names:
                 files = loader.find_vars_files(os.path.join(directory_beside, folder), name)

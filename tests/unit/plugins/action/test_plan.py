@@ -130,7 +130,7 @@ def variables(theirs: t.Mapping[str, t.Any], **lists: t.Sequence[str]) -> dict[s
 
 def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.Any) -> Run:
     """A run with these hosts of any clusters."""
-    everyone = play_hosts(known_hosts(hosts, known), known)
+    everyone = play_hosts(hosts, known)
     errors = _clusters.errors_between(everyone)
     given: dict[str, t.Any] = {"operation": "converge", "other_hosts": (), "loader": DataLoader(), **options}
 

@@ -18,7 +18,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedFiles,
     ObservedHost,
     ObservedService,
-    encode,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import KnownHost, PlayHost
 
@@ -46,7 +45,7 @@ def planned(boot: str, namespace: str, **variables: str) -> str:
     """The plan's text for two machines that are to reboot. The second one is elsewhere."""
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": ["all"], "with_tasks": False}
     hosts = {"a": observed(boot_id=boot, pid_namespace=namespace), "b": observed(boot_id=ELSEWHERE)}
-    known = [PlayHost(KnownHost(name, "etcd", name, name), shown=encode(host)) for name, host in hosts.items()]
+    known = [PlayHost(KnownHost(name, "etcd", name, name), observed=host) for name, host in hosts.items()]
     return reboots.plan(known, arguments, HostVars(a=variables, b={})).text
 
 

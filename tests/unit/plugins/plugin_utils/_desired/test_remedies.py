@@ -31,7 +31,7 @@ from jinja2.nativetypes import NativeEnvironment
 from ansible_collections.quorum.etcd.plugins.action import reboots, remedy
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedBackup, ObservedFiles, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedBackup, ObservedFiles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_timers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
@@ -285,8 +285,7 @@ def planned(names: t.Sequence[str] = plans.HOSTS, *, observed: bool = True) -> l
 
 
 def rebooting(selected: str) -> list[object]:
-    shown = {name: encode(machines.observed(boot_id=name)) for name in ("a", "b")}
-    known = [PlayHost(KnownHost(name, "etcd", name, name), shown=one) for name, one in shown.items()]
+    known = [PlayHost(KnownHost(name, "etcd", name, name), observed=machines.observed(boot_id=name)) for name in "ab"]
     arguments = {"registries": [], "dns_hosts": [], "without_members": [], "selected": [selected], "with_tasks": False}
     return raised(lambda: reboots.plan(known, arguments, machines.HostVars(a={}, b={})))
 

@@ -24,8 +24,10 @@ from ._desired.datacenters import check_failover, check_switchover
 from ._desired.member import desired_member
 from ._desired.tls import next_change
 from ._desired.validate_cluster import check_proxies, warnings
+from ._desired.variables import MemberSpec
 from ._host_plan import (
     Cluster,
+    collect_members,
     host_plan,
     is_at_once,
     is_idle,
@@ -143,13 +145,15 @@ def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
     """Plan for an operation on servers as they run."""
     refuse(cluster, cluster.errors)
     specs = connected(cluster.specs, next_change(cluster.specs, cluster.observed), {})
-    desired = [as_observed(desired_member(spec), cluster.observed[spec.host]) for spec in specs]
-    cluster_plan = plan(desired, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
+    members = collect_members(cluster, map(desired_member, specs))
+    running = [as_observed(desired, cluster.observed[host]) for host, desired in members.desired.items()]
+    cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
     if cluster.operation == BACKUP and not run.check_mode:
         claim_copies(specs[0].backup_fetch_dir, cluster.owner)
     text = plan_text(cluster_plan, cluster_plan.warnings) if cluster.operation != USAGE else ""
     cluster = cluster._replace(specs=specs)
-    return _parts(cluster, run, text, [host_plan(own, cluster_plan, cluster, at_once=True) for own in desired])
+    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
+    return _parts(cluster, run, text, hosts)
 
 
 def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
@@ -158,12 +162,11 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     if cluster.specs[0].datacenter:
         cluster = cluster._replace(absent=tuple(in_datacenters(cluster.absent, run.variables["hostvars"])))
     others = elsewhere(cluster, run)
-    secured, cluster_plan, directory = prepare_tls(cluster, open_directory, now, others, check_mode=run.check_mode)
-    # Some members may keep their names until the next run.
-    names = cluster_plan.names
-    specs = tuple(dataclasses.replace(spec, name=names.get(spec.host, spec.name)) for spec in secured.specs)
+    secured, desired, cluster_plan, directory = prepare_tls(
+        cluster, open_directory, now, others, check_mode=run.check_mode
+    )
+    specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs)
-    desired = tuple(map(desired_member, specs))
     refuse(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     notes = [
         *unread_notes(cluster, run),
@@ -180,7 +183,8 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     if "https" in specs[0].connections.clients and not run.check_mode:
         notes += keep_operator_files(directory, cluster, desired, now)
     at_once = is_at_once(run.variables, throttle=run.throttle)
-    hosts = [host_plan(own, cluster_plan, cluster, at_once=at_once, secured=secured) for own in desired]
+    members = collect_members(cluster, desired)
+    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
     # Later rounds only tell what is left to do.
     text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
     if install_only:
@@ -188,6 +192,17 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
     done = done_text(cluster, desired, cluster_plan, run.variables) if ends else ""
     return _parts(cluster, run, text, hosts, done)
+
+
+def _with_kept_names(
+    specs: t.Sequence[MemberSpec], desired: t.Sequence[Desired], names: t.Mapping[str, str]
+) -> tuple[tuple[MemberSpec, ...], tuple[Desired, ...]]:
+    """Return the specs and the desired members with the ``names``, by host, that members keep until the next run."""
+    renamed = {spec.host: dataclasses.replace(spec, name=names[spec.host]) for spec in specs if spec.host in names}
+    return (
+        tuple(renamed.get(spec.host, spec) for spec in specs),
+        tuple(desired_member(renamed[member.host]) if member.host in renamed else member for member in desired),
+    )
 
 
 def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = "") -> ClusterPlan:

@@ -14,12 +14,12 @@ import urllib.parse
 from ..module_utils._address import host_of, unreachable
 from ..module_utils._cluster.quorum import listed_members
 from ..module_utils._instance.unit import on_host
-from ..module_utils._model import Desired, ObservedHost, ValidationError, encode
+from ..module_utils._model import Desired, Member, ObservedHost, ValidationError, encode
 from ..module_utils._version import Version
 from ._desired.backup import timer_options
 from ._desired.datacenters import STANDS_BY
-from ._desired.member import desired_member
-from ._desired.variables import MemberSpec, connect_options, listen_address, peer_url
+from ._desired.member import desired_release
+from ._desired.variables import MemberSpec, connect_options, listen_address
 from ._inventory_dir import existing
 from ._owner import NamedCluster
 from ._planner.plan import (
@@ -90,12 +90,41 @@ class Cluster(t.NamedTuple):
     later: tuple[tuple[MemberSpec, ...], ...] = ()
 
 
-def host_plan(
-    desired: Desired, cluster_plan: Plan, cluster: Cluster, *, at_once: bool, secured: Secured = _UNCHANGED
-) -> HostPlan:
-    """What the host needs of its cluster's plan. ``at_once``: tasks run on all hosts of the play at the same time.
+class Members(t.NamedTuple):
+    """What the plans of all hosts need to know about the members of their cluster.
 
-    ``secured`` has the cluster's certificates.
+    :param desired: the desired members, by host.
+    :param listed: the members that servers with a quorum list.
+    """
+
+    desired: t.Mapping[str, Desired]
+    listed: tuple[Member, ...]
+
+    def peer_url(self, host: str) -> str:
+        """Return the desired peer URL of a host's member."""
+        return self.desired[host].peer_urls[0]
+
+
+def collect_members(cluster: Cluster, desired: t.Iterable[Desired]) -> Members:
+    """Combine the desired members of a cluster with the members that its servers list."""
+    listed = listed_members(cluster.observed.values(), with_quorum=True)
+    return Members({member.host: member for member in desired}, listed)
+
+
+def host_plan(
+    desired: Desired,
+    cluster_plan: Plan,
+    cluster: Cluster,
+    members: Members,
+    *,
+    at_once: bool,
+    secured: Secured = _UNCHANGED,
+) -> HostPlan:
+    """Return what a host needs of its cluster's plan.
+
+    :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
+    :param at_once: whether tasks run on all hosts of the play at the same time.
+    :param secured: the cluster's certificates.
     """
     spec = next(spec for spec in cluster.specs if spec.host == desired.host)
     # Learners cannot prove a snapshot, as they do not list the members.
@@ -106,14 +135,14 @@ def host_plan(
         for number in range(len(cluster_plan.turns))
     ]
     login = {**credentials(desired), **connect_options(vars(spec))}
-    others = peers(desired, cluster_plan, cluster)
+    others = peers(desired, cluster_plan, cluster, members)
     observed = cluster.observed[desired.host]
     local = observed.local
     runs_proxy = desired.host in cluster_plan.proxies
-    members = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
-    first_member = next((spec.host for spec in members), "")  # it stays one
-    # Whether the running version differs from the one in its directory's name.
-    replaces = any(change["key"] == "version" for step in steps for change in step.get("changes", ()))
+    proxied = peers(desired, cluster_plan, cluster, members, leaving=spec.remove) if runs_proxy else []
+    staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
+    first_member = next((spec.host for spec in staying), "")  # it stays one
+    replaces = _has_wrong_version(desired, cluster_plan)
     unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
     return HostPlan(
         members=tuple(everyone),
@@ -125,9 +154,10 @@ def host_plan(
         steps=tuple(steps),
         upgrade=_step_of_upgrade(cluster),
         releases=tuple(new_releases(desired, cluster_plan, cluster, replaces=replaces)),
-        spec=encode(spec),
+        # The settings are in the desired environment.
+        spec={name: value for name, value in encode(spec).items() if name != "settings"},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
-        new_peers=new_peers(spec, cluster, cluster_plan),
+        new_peers=new_peers(spec, cluster, cluster_plan, members),
         new_log_dir=new_log_dir(spec, desired, cluster_plan),
         desired=desired,
         etcdctl=etcdctl_environment(desired, login, others),
@@ -149,14 +179,12 @@ def host_plan(
             "wait_timeout": spec.gate_timeout,
         },
         **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
-        **_operation(cluster_plan.kind, spec, desired, cluster, login, others),
+        **_operation(cluster_plan.kind, spec, desired, cluster, members, login, others),
         proxy=runs_proxy,
         users=spec.manages_users and desired.host == first_member,
         users_through=first_member,
         schedule=timer_options(vars(scheduled)) if not runs_proxy and _needs_schedule(scheduled, observed) else {},
-        proxy_endpoints=tuple(proxy_endpoints(desired, peers(desired, cluster_plan, cluster, leaving=spec.remove)))
-        if runs_proxy
-        else (),
+        proxy_endpoints=tuple(proxy_endpoints(desired, proxied)),
         proxy_certificates=login if spec.connections.clients == ("https",) and spec.connections.files else {},
         has_proxy=observed.files.proxy,
         expected=tuple(
@@ -164,12 +192,18 @@ def host_plan(
                 "name": spec.name,
                 "host": spec.address,
                 "port": spec.peer_port,
-                "scheme": urllib.parse.urlsplit(peer_url(spec)).scheme,
+                "scheme": urllib.parse.urlsplit(members.peer_url(spec.host)).scheme,
                 "addresses": list(spec.expected_addresses),
             }
-            for spec in members
+            for spec in staying
         ),
     )
+
+
+def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
+    """Return whether the host's server runs another version than the name of its release directory says."""
+    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
+    return any(change.key == "version" for step in steps for change in step.changes)
 
 
 def _step_of_upgrade(cluster: Cluster) -> tuple[str, ...]:
@@ -195,7 +229,7 @@ def new_releases(
     starts = any(step.starts for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host)
     for number, specs in enumerate((cluster.specs, *cluster.later)):
         spec = next(spec for spec in specs if spec.host == desired.host)
-        path = desired_member(spec).release if number else desired.release
+        path = desired_release(spec) if number else desired.release
         if (number or starts) and ((path, spec.version) not in present or (replaces and not number)):
             # Sources may contain the version.
             sources = list(spec.image_sources if spec.contained else spec.release_sources)
@@ -203,9 +237,15 @@ def new_releases(
 
 
 def _operation(
-    kind: str, spec: MemberSpec, desired: Desired, cluster: Cluster, login: t.Mapping[str, str], others: t.Sequence[str]
+    kind: str,
+    spec: MemberSpec,
+    desired: Desired,
+    cluster: Cluster,
+    members: Members,
+    login: t.Mapping[str, str],
+    others: t.Sequence[str],
 ) -> dict[str, t.Any]:
-    """The options of the module that carries out a backup, a restore or a defragmentation on the host."""
+    """Return the options of the module that carries out a backup, a restore or a defragmentation on the host."""
     observed = cluster.observed[desired.host]
     if kind == BACKUP:
         options: dict[str, t.Any] = {
@@ -231,7 +271,7 @@ def _operation(
         return {"operation": options}
     if kind not in (RESTORE, RESTORE_KEYS):
         return {}
-    urls = [desired, *(member for member in map(desired_member, cluster.specs) if member.host != desired.host)]
+    urls = [desired, *(member for member in members.desired.values() if member.host != desired.host)]
     wal_dir = desired.environment.get("ETCD_WAL_DIR", "")
     options = {
         **{name: value for name, value in server_options(spec, desired).items() if name not in _OF_SERVER},
@@ -259,8 +299,8 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
     return {"firewall": firewall.name, "ports": ports, **({"zone": zone.name} if zone else {})} if ports else {}
 
 
-def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, str]:
-    """The peer URLs, by host, to which this member is going to connect for the first time.
+def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
+    """Return the peer URLs, by host, to which this member is going to connect for the first time.
 
     A member that starts for the first time connects to all others, and they connect to it. On one machine, no firewall
     is between them.
@@ -269,7 +309,7 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[st
     if spec.host in cluster_plan.proxies or spec.name in spec.remove:
         return {}
     return {
-        other.host: peer_url(other)
+        other.host: members.peer_url(other.host)
         for other in cluster.specs
         if other.machine != spec.machine
         and (other.host in new or spec.host in new)
@@ -442,7 +482,8 @@ def step_of(
     if own.starts_new_member:
         needed |= {*everyone, *(step.host for step in steps)}
     return {
-        **encode(own),
+        # The changes are only for the text of the plan.
+        **{name: value for name, value in encode(own).items() if name != "changes"},
         "simultaneous": simultaneous,
         "two_phase": simultaneous and not at_once,
         "first": steps[0].host,
@@ -484,21 +525,23 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     return {**variables, **{names[option]: path for option, path in login.items()}}
 
 
-def peers(desired: Desired, cluster_plan: Plan, cluster: Cluster, *, leaving: t.Container[str] = ()) -> list[str]:
-    """The client URLs of the other members, desired and listed, including those of absent hosts.
+def peers(
+    desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
+) -> list[str]:
+    """Return the client URLs of the other members, desired and listed, including those of absent hosts.
 
-    Listed URLs that would lead the host to itself are left out, as are those of members that are ``leaving``.
+    Listed URLs that would lead the host to itself are left out, as are the URLs of members that are ``leaving``.
     """
     alone = len({spec.machine for spec in cluster.specs}) <= 1
     desired_urls = [
         url
         for spec in cluster.specs
         if spec.host not in (desired.host, *cluster_plan.proxies) and spec.name not in leaving and not spec.stands_by
-        for url in desired_member(spec).client_urls
+        for url in members.desired[spec.host].client_urls
     ]
     listed = [
         url
-        for member in listed_members(cluster.observed.values(), with_quorum=True)
+        for member in members.listed
         if not member.is_learner and member.name not in leaving and member.id not in leaving
         for url in member.client_urls
     ]

@@ -39,6 +39,15 @@ from ._tls.shared import own_authorities
 OpenDirectory = t.Callable[[str], Directory]
 
 
+class SecuredPlan(t.NamedTuple):
+    """A plan, the connections and desired members that it was made for, and the directory with the cluster's CAs."""
+
+    secured: Secured
+    desired: tuple[Desired, ...]
+    plan: Plan
+    directory: Directory
+
+
 def prepare_tls(
     cluster: Cluster,
     open_directory: OpenDirectory,
@@ -46,7 +55,7 @@ def prepare_tls(
     others: tuple[str, ...],
     *,
     check_mode: bool,
-) -> tuple[Secured, Plan, Directory]:
+) -> SecuredPlan:
     """Choose the connections of a cluster, and plan with them. The order matters:
 
     1. ``next_change`` chooses the next step towards the desired TLS mode.
@@ -72,7 +81,7 @@ def prepare_tls(
     joining = map(desired_member, cluster.specs) if spec.datacenter else ()
     lost = find_lost_members(cluster.observed.values(), joining, spec.remove)
 
-    def secured_and_planned() -> tuple[Secured, Plan]:
+    def secured_and_planned() -> tuple[Secured, tuple[Desired, ...], Plan]:
         secured = secure(
             cluster.specs,
             cluster.observed,
@@ -84,35 +93,41 @@ def prepare_tls(
             has_lost_members=bool(lost),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
-        return secured, make_plan(cluster, secured, others, check_mode=check_mode)
+        desired = tuple(map(desired_member, secured.specs))
+        return secured, desired, make_plan(cluster, secured, desired, others, check_mode=check_mode)
 
-    secured, cluster_plan = secured_and_planned()
+    secured, desired, cluster_plan = secured_and_planned()
     if secured.update is not None and cluster_plan.turns and not check_mode:
         claim(spec.tls_dir, cluster.owner, complete=complete)  # first, as authorities of nobody are not taken
         directory.apply(secured.update, now)
         notes += secured.update_notes
-        secured, cluster_plan = secured_and_planned()
+        secured, desired, cluster_plan = secured_and_planned()
     notes += secured.update_notes
-    return dataclasses.replace(secured, notes=(*notes, *secured.notes)), cluster_plan, directory
+    return SecuredPlan(dataclasses.replace(secured, notes=(*notes, *secured.notes)), desired, cluster_plan, directory)
 
 
-def make_plan(cluster: Cluster, secured: Secured, others: tuple[str, ...], *, check_mode: bool = False) -> Plan:
-    """The plan for a cluster, certificates included. ``others`` are names of other clusters' members."""
+def make_plan(
+    cluster: Cluster, secured: Secured, desired: t.Sequence[Desired], others: tuple[str, ...], *, check_mode: bool
+) -> Plan:
+    """Plan for a cluster, including its certificates.
+
+    :param desired: the members that follow from ``secured.specs``.
+    :param others: the names of other clusters' members.
+    """
     if secured.needed.expired and cluster.operation == CONVERGE:
         # The members cannot connect to each other, so they are planned for once they have new certificates.
         return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
     options = plan_options(cluster, secured.specs[0], others, check_mode=check_mode)
     specs = {spec.host: spec for spec in secured.specs}
 
-    def rename(desired: Desired, name: str) -> Desired:
-        return desired_member(dataclasses.replace(specs[desired.host], name=name))
+    def rename(member: Desired, name: str) -> Desired:
+        return desired_member(dataclasses.replace(specs[member.host], name=name))
 
     later = [
         [desired_member(dataclasses.replace(spec, connections=specs[spec.host].connections)) for spec in step]
         for step in cluster.later
     ]
-    steps = [list(map(desired_member, secured.specs)), *later]
-    cluster_plan = plan_steps(steps, cluster.observed, cluster.absent, options, rename)
+    cluster_plan = plan_steps([desired, *later], cluster.observed, cluster.absent, options, rename)
     return with_certificates(cluster_plan, secured.needed.reasons)
 
 

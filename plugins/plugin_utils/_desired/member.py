@@ -134,7 +134,7 @@ def desired_member(spec: MemberSpec) -> Desired:
         vars(spec),
         peer_urls=peer_urls,
         client_urls=tuple(str_list(merged.get("advertise-client-urls"))),
-        release=str(ImageName.parse(spec.release)) if spec.contained else spec.release,
+        release=desired_release(spec),
         environment=environment,
         unit=unit,
         data_dir=str(merged.get("data-dir", spec.data_dir)),
@@ -143,6 +143,11 @@ def desired_member(spec: MemberSpec) -> Desired:
         managed_release=spec.managed_release,
         first_start=_first_start(spec),
     )
+
+
+def desired_release(spec: MemberSpec) -> str:
+    """Return the directory of the member's release, or the normalized name of its image."""
+    return str(ImageName.parse(spec.release)) if spec.contained else spec.release
 
 
 def _first_start(spec: MemberSpec) -> dict[str, str]:

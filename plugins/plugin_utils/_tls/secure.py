@@ -15,7 +15,7 @@ from ...module_utils._duration import duration_text
 from ...module_utils._errors import InvalidInput
 from ...module_utils._instance.environment import is_authority
 from ...module_utils._model import ObservedHost
-from .._desired.member import desired_member
+from .._desired import settings
 from .._desired.tls import TlsChange, environment_of, is_managed
 from .._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from .._planner.refusals import Refusals
@@ -280,7 +280,7 @@ def _refuse_required_names(
     for spec in specs if len(specs) > 1 else ():
         running = environment_of(observed[spec.host])
         former = {} if is_managed(spec, running) else running
-        for environment in (desired_member(spec).environment, former):
+        for environment in (settings.environment(spec.settings), former):
             hostnames = environment.get("ETCD_PEER_CERT_ALLOWED_HOSTNAME", "").split(",")
             if environment.get("ETCD_PEER_CERT_ALLOWED_CN"):
                 name, code = "peer-cert-allowed-cn", "variable-invalid/common-name"

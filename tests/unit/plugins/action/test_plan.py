@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.action.status import statuses
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Change,
+    Desired,
     ObservedBackup,
     ObservedFirewall,
     ObservedHost,
@@ -46,6 +47,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import (
     Cluster,
+    Members,
+    collect_members,
     credentials,
     etcdctl_environment,
     host_plan,
@@ -495,9 +498,13 @@ def test_machines_are_identified_by_all_addresses() -> None:
 # --- what each host is given --------------------------------------------------------------------------------------
 
 
-def host_part(*arguments: t.Any, **options: t.Any) -> dict[str, t.Any]:
+def members_of(cluster: Cluster) -> Members:
+    return collect_members(cluster, map(desired_member, cluster.specs))
+
+
+def host_part(desired: Desired, cluster_plan: Plan, cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
     """The plan of a host as the role gets it."""
-    return result_of(host_plan(*arguments, **options))
+    return result_of(host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
 
 
 def planned(
@@ -871,7 +878,7 @@ def test_peers_include_members_that_are_absent() -> None:
     theirs = hostvars(observe(world(formed=True)))
     theirs["etcd3"] = {"__etcd_observed": {"unreachable": True}}
     cluster = gather("etcd1", HOSTS, variables(theirs, active=["etcd1", "etcd2"]))
-    assert peers(desired_member(cluster.specs[0]), Plan("etcd", "nothing"), cluster) == [
+    assert peers(desired_member(cluster.specs[0]), Plan("etcd", "nothing"), cluster, members_of(cluster)) == [
         "http://10.0.0.2:2379",
         "http://10.0.0.3:2379",
     ]
@@ -886,7 +893,7 @@ def test_peers_exclude_loopback_urls() -> None:
     cluster.observed["etcd1"] = dataclasses.replace(
         cluster.observed["etcd1"], local=dataclasses.replace(local, members=members)
     )
-    found = peers(desired_member(cluster.specs[1]), Plan("etcd", "nothing"), cluster)
+    found = peers(desired_member(cluster.specs[1]), Plan("etcd", "nothing"), cluster, members_of(cluster))
     assert found == ["http://10.0.0.1:2379", "http://10.0.0.3:2379"]
 
 

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import (
     Cluster,
+    collect_members,
     etcdctl_environment,
     host_plan,
     is_idle,
@@ -24,10 +25,17 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     DESTROY,
     SWITCHOVER,
     USAGE,
+    HostPlan,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+
+
+def only_host_plan(cluster_plan: Plan, cluster: Cluster) -> HostPlan:
+    """Return the plan for the host of a cluster with one member."""
+    (desired,) = map(desired_member, cluster.specs)
+    return host_plan(desired, cluster_plan, cluster, collect_members(cluster, [desired]), at_once=True)
 
 
 @pytest.mark.parametrize("version", ["3.6", "latest"])
@@ -38,7 +46,7 @@ def test_the_version_does_not_matter_to_operations_on_what_runs(operation: str, 
     member = spec(1, version=version)
     observed = {"etcd1": world.observe(world.hosts[0])}
     cluster = Cluster("etcd", (member,), observed, (), (), operation=operation)
-    planned = host_plan(desired_member(member), Plan("etcd", operation, ()), cluster, at_once=True)
+    planned = only_host_plan(Plan("etcd", operation, ()), cluster)
     assert planned.kind == operation
 
 
@@ -60,9 +68,7 @@ def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[st
     observed = {"etcd1": world.observe(world.hosts[0])}
     for names in (("RESTIC_REPOSITORY",), ()):
         member = spec(1, backup_restic=names)
-        planned = host_plan(
-            desired_member(member), Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()), at_once=True
-        )
+        planned = only_host_plan(Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()))
         steps = ({}, *({"action": action} for action in actions))
         planned = dataclasses.replace(planned, steps=steps, schedule={"every": every} if every else {})
         assert result_of(planned)["restic"] == (installs and bool(names))
@@ -83,7 +89,7 @@ def test_only_members_that_serve_take_backups(stands_by: bool) -> None:
     member = spec(1, datacenter="ams", stands_by=stands_by, backup_every="1h")
     observed = {"etcd1": world.observe(world.hosts[0])}
     cluster = Cluster("etcd", (member,), observed, (), ())
-    planned = host_plan(desired_member(member), Plan("etcd", "nothing", ()), cluster, at_once=True)
+    planned = only_host_plan(Plan("etcd", "nothing", ()), cluster)
     assert bool(planned.schedule) != stands_by
 
 
@@ -93,10 +99,10 @@ def test_a_change_of_sides_that_was_interrupted_is_finished() -> None:
     member = spec(1, datacenter="ams")
     cluster = Cluster("etcd", (member,), {"etcd1": world.observe(world.hosts[0])}, (), (), operation=SWITCHOVER)
     nothing = Plan("etcd", "nothing", ())
-    planned = host_plan(desired_member(member), nothing, cluster, at_once=True)
+    planned = only_host_plan(nothing, cluster)
     assert planned.again == ("etcd1",)
     assert not is_idle(planned)
-    assert not host_plan(desired_member(member), nothing, cluster._replace(round=1), at_once=True).again
+    assert not only_host_plan(nothing, cluster._replace(round=1)).again
 
 
 def test_etcdctl_reaches_a_member_that_stands_by() -> None:

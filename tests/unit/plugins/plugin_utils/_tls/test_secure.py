@@ -342,7 +342,9 @@ def test_what_can_wait_is_not_renewed_without_the_key(cluster: Cluster, years: i
         for host, found in cluster.observe().items()
     }
     stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
-    secured, made, _directory = prepare_tls(stopped, lambda _path: cluster.directory, cluster.now, (), check_mode=True)
+    secured, _desired, made, _directory = prepare_tls(
+        stopped, lambda _path: cluster.directory, cluster.now, (), check_mode=True
+    )
     assert made.kind == "cold-start"
     assert "ca.key is missing" in secured.notes[0]
     accepted = Path(cluster.directory.path, "accepted")

@@ -17,14 +17,15 @@ from ..plugin_utils._arguments import VERSION, ValidatingAction
 from ..plugin_utils._compat import as_data, read_pipelining
 from ..plugin_utils._desired.backup import digest, schedule, timer_environment, timer_options
 from ..plugin_utils._desired.member import kept_version, unset_address
+from ..plugin_utils._desired.parse import variables_of_fields
 from ..plugin_utils._desired.settings_table import NEWEST
-from ..plugin_utils._desired.variables import CONTAINERS, connect_options
+from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
 from ..plugin_utils._hosts import OBSERVED
 from ..plugin_utils._restore_source import moment_to_restore
-from ..plugin_utils._task_variables import spec_of
+from ..plugin_utils._task_variables import TaskVariables, spec_of
 
 # The other options are the module's.
-_OWN = ("spec", "earlier", "restic", "installs_client", "validated")
+_OWN = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
 # What the options of the module need of a host's variables, and those with the same names.
 _SAME = (
     *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
@@ -36,6 +37,16 @@ NEEDED = (
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )
+# What a status needs besides: the fields that identify a member, whose name may depend on the version, and the
+# variables in the options of the tasks.
+_STATUS_FIELDS = ("cluster", "version", "name")
+_STATUS_VARIABLES = (
+    "__etcd_hosts",
+    "__etcd_restic",
+    "etcd_status_file",
+    "etcd_auth_password",
+    "etcd_auth_new_password",
+)
 # What sudo, su and doas print if they refuse to run without a terminal. The words are the same in most translations.
 _NEEDS_TERMINAL = re.compile(r"\b(sudo|su|doas): |\btty\b|\bterminal\b", re.IGNORECASE)
 _TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-file", "key-file", "trusted-ca-file"))
@@ -45,48 +56,52 @@ class ActionModule(ValidatingAction):
     """Validates the variables, runs the module ``server_info``, and evaluates variables with its result."""
 
     def act(self, options: Result, variables: Result) -> Result:
-        spec, earlier, restic, installs_client, validated = (options.pop(name, None) for name in _OWN)
+        spec, earlier, restic, installs_client, validated, for_status = (options.pop(name, None) for name in _OWN)
+        computed = variables.get(spec, {})
         result: Result = {}
         if validated:
             own = self.variables_of(variables)
         else:
-            result, own = self.validate(variables)
+            result, own = self.validate(variables, _status_variables(computed) if for_status else None)
             if result.get("failed"):
                 return result
-        unknown = sorted({str(spec), *variables.get(spec, {}).values()} - set(variables))
+        unknown = sorted({str(spec), *computed.values()} - set(variables))
         if unknown:
             raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
-        known = spec_of(own, variables[spec], lambda _fields: NEWEST, NEEDED)
+
+        known = spec_of(own, computed, lambda _fields: NEWEST, NEEDED)
         unset = {VERSION: variables[VERSION]} if own.raw.get(VERSION) is not variables.get(VERSION) else {}
         wanted = {**known, "version": None} if unset else known
-        options = {**observation(wanted, installs_client=bool(installs_client)), **options}
-        login = {name: options.pop(name, None) for name in ("password", "new_password")}
-        options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
-        if known.get("backup_every"):
-            password = login["new_password"] or login["password"]
-            environment = timer_environment(restic or {}, known.get("auth_user"), password)
-            options["backup_digest"] = digest(schedule({**timer_options(known), "environment": environment}))
-        observed = dict(earlier) if is_up_to_date(earlier, options) else self._observe(options, dict(own.raw))
-        if observed.get("failed"):
-            return observed
-        shown = decode(ObservedHost, observed["server"])
-        kept = kept_version(shown)
+        options = {
+            **observation(wanted, installs_client=bool(installs_client)),
+            **({"verify_backup": True, "performance": True} if for_status else {}),
+            **options,
+        }
+        options = _with_secrets(options, known, restic or {})
 
-        def unset_version(fields: t.Mapping[str, t.Any]) -> str:
-            observed["follows"] = not kept or bool(fields.get("replace"))
-            return kept or NEWEST
+        server = decode(ObservedHost, earlier["server"]) if earlier and earlier.get("server") else None
+        if server is not None and is_up_to_date(server, options):
+            observed = dict(earlier)
+        else:
+            observed = self._observe(options, dict(own.raw))
+            if observed.get("failed"):
+                return observed
+            server = decode(ObservedHost, observed["server"])
+        observed.update(follows=False, version=kept_version(server), address=self._default_address(server, known))
 
-        observed["follows"] = False
-        observed["version"] = kept
-        names = [str(known.get("reached_at", ""))] if len(shown.system.addresses) > 1 else []
-        by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # others have names of their own
-        # A generator: names are only looked up for hosts whose members have no address yet.
-        reached_at = (address for name in names for address in addresses_of(name, by_name=by_ssh))
-        observed["address"] = unset_address(shown, reached_at)
         own = own.changed({OBSERVED: as_data(observed), **unset})
-        observed["spec"] = spec_of(own, variables[spec], unset_version)
+        fields = _STATUS_FIELDS if for_status else MemberSpec.__dataclass_fields__
+        observed["spec"], observed["follows"] = _evaluate_spec(own, computed, fields, observed["version"])
         warned = [*result.get("warnings", ()), *observed.get("warnings", ())]
         return {**result, **observed, **({"warnings": warned} if warned else {})}
+
+    def _default_address(self, server: ObservedHost, known: t.Mapping[str, t.Any]) -> str:
+        """Return the address of the host's member if ``etcd_address`` is not set."""
+        names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
+        by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # other connections have names of their own
+        # A generator: names are only looked up for hosts whose members have no address yet.
+        reached_at = (address for name in names for address in addresses_of(name, by_name=by_ssh))
+        return unset_address(server, reached_at)
 
     def _options(self) -> Result:
         return dict(self._task.args)
@@ -105,6 +120,42 @@ class ActionModule(ValidatingAction):
             self._connection.set_option("pipelining", False)
         observed = self.call("server_info", options, variables)
         return {**observed, "pipelining": bool(pipelining)}
+
+
+def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
+    """Return the names of the variables that a status reads."""
+    names = variables_of_fields(computed)
+    return [*(names[field] for field in (*NEEDED, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
+
+
+def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]) -> Result:
+    """Return the module's options with the digest of the backup timer, and with passwords only for a user."""
+    options = dict(options)
+    login = {name: options.pop(name, None) for name in ("password", "new_password")}
+    options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
+    if known.get("backup_every"):
+        password = login["new_password"] or login["password"]
+        environment = timer_environment(restic, known.get("auth_user"), password)
+        options["backup_digest"] = digest(schedule({**timer_options(known), "environment": environment}))
+    return options
+
+
+def _evaluate_spec(
+    variables: TaskVariables, computed: t.Mapping[str, str], fields: t.Container[str], running_version: str
+) -> tuple[dict[str, t.Any], bool]:
+    """Evaluate these fields of the spec. Variables that do not depend on the observation keep their earlier values.
+
+    :returns: the spec, and whether its version is provisional because it has to follow the version of the cluster.
+    """
+    follows = False
+
+    def unset_version(evaluated: t.Mapping[str, t.Any]) -> str:
+        nonlocal follows
+        follows = not running_version or bool(evaluated.get("replace"))
+        return running_version or NEWEST
+
+    spec = spec_of(variables, computed, unset_version, fields)
+    return spec, follows
 
 
 def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
@@ -141,11 +192,10 @@ def addresses_of(host: str, *, by_name: bool) -> tuple[str, ...]:
         return ()
 
 
-def is_up_to_date(earlier: t.Mapping[str, t.Any] | None, options: t.Mapping[str, t.Any]) -> bool:
-    """Whether an observation from earlier in the run still holds: it is of the same server, which runs, and no play for
-    DNS has changed what the host resolves itself.
+def is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
+    """Return whether an observation from earlier in the run still holds.
+
+    The observation must be of the same server, the server must run, and the host must have no names that it resolves
+    itself, because a play for DNS may have changed these.
     """
-    if not earlier or not earlier.get("server"):
-        return False
-    observed = decode(ObservedHost, earlier["server"])
-    return observed.service.name == options.get("service") and bool(observed.process) and not observed.system.own_names
+    return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names

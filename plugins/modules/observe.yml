@@ -30,6 +30,13 @@ DOCUMENTATION:
       description: Whether the run has validated the variables before.
       type: bool
       default: false
+    for_status:
+      description:
+        - Whether the result is only for M(quorum.etcd.status).
+        - If V(true), only the variables that a status needs are validated and evaluated, RV(spec) has only the cluster,
+          the version and the name, and the module also verifies the last backup and measures the server.
+      type: bool
+      default: false
     earlier:
       description:
         - A result from earlier in the same run. If it is of the same running server, the host is not observed again.

@@ -22,7 +22,7 @@ from ._desired.parse import TYPES
 from ._desired.proxy import proxy_errors
 from ._desired.settings_table import NEWEST
 from ._results import filter_facts
-from ._task_variables import TaskVariables, templates_behind
+from ._task_variables import TaskVariables, templates_behind, variables_behind
 
 VERSION = "etcd_version"
 
@@ -48,12 +48,20 @@ class ValidatingAction(Action):
                 return own.changed({VERSION: NEWEST})
         return own
 
-    def validate(self, variables: Result) -> tuple[Result, TaskVariables]:
-        """Return the result, which has failed if there are errors, and the variables of the host, with its facts."""
+    def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:
+        """Validate the role's variables, after gathering the facts that they need.
+
+        :param only: limits the validation to these variables and to the variables that they use.
+        :returns: the result, which has failed if there are errors, and the variables of the host, with its facts.
+        """
         own = self.variables_of(variables)
         path = f"{variables['role_path']}/meta/argument_specs.yml"
         with open(path, encoding="utf-8") as file:
             spec = yaml_load(file)["argument_specs"]["main"]["options"]
+        comments = comment_warnings(spec, variables)
+        if only is not None:
+            needed = set(variables_behind(only, variables))
+            spec = {name: option for name, option in spec.items() if name in needed}
         result: dict[str, t.Any] = {"changed": False}
         if lacks_facts(spec, variables):
             gathered = filter_facts(self._execute_module("ansible.legacy.setup", {}, task_vars=variables))
@@ -70,7 +78,6 @@ class ValidatingAction(Action):
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
-        comments = comment_warnings(spec, variables)
         result.update({"warnings": comments} if comments else {})
         errors = problems(spec, values)
         check = _RULES.get(os.path.basename(variables["role_path"]))

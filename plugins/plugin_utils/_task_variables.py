@@ -32,8 +32,13 @@ from ._desired.users import without_secrets
 from ._desired.variables import MemberSpec
 
 _WORD = re.compile(r"[A-Za-z_]\w*")
-# With these, a template may read variables that it does not name, or have another value each time.
-_UNSTEADY = frozenset({"vars", "hostvars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
+# With these, a template may read variables that it does not name, or have another value each time. ``hostvars`` is not
+# among them, because it does not show the changes that an action makes to the variables of its task.
+_UNSTEADY = frozenset({"vars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
+# The beginning of a call of a lookup that reads no variables, and that gives the same result for the same arguments.
+_SELF_CONTAINED_LOOKUP = re.compile(
+    r"""\b(?:lookup|query|q)\(\s*(['"])(?:ansible\.builtin\.)?(?:env|file|unvault)\1\s*,"""
+)
 
 
 class TaskVariables(t.Mapping[str, t.Any]):
@@ -70,7 +75,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return len(self.raw)
 
     def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
-        """The variables after some of them have changed. Only those that depend on these are evaluated again."""
+        """Return the variables with these changes. Only a variable that may depend on a change is evaluated again."""
         raw = {**self.raw, **changes}
         reasons = _UNSTEADY.union(changes)
         kept = {name: value for name, value in self._values.items() if not _reads(name, raw, reasons)}
@@ -96,22 +101,28 @@ def _reads(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[s
     )
 
 
-def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """The templates that these variables use, directly or through others."""
+def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Yield these names, and the names of the variables that they may use, directly or through other variables."""
     waiting, seen = list(names), {"groups", "hostvars", "vars"}
     while waiting:
         name = waiting.pop()
         if name not in seen and name in variables:
             seen.add(name)
-            for template in map(str, templates_in(variables[name])):
-                yield template
-                waiting += words_of(template)
+            yield name
+            for template in templates_in(variables[name]):
+                waiting += words_of(str(template))
+
+
+def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Yield the templates that these variables use, directly or through other variables."""
+    for name in variables_behind(names, variables):
+        yield from map(str, templates_in(variables[name]))
 
 
 @functools.lru_cache(maxsize=None)
 def words_of(template: str) -> tuple[str, ...]:
-    """The words of a template, among which are all variables that it names."""
-    return tuple(dict.fromkeys(_WORD.findall(template)))
+    """Return the words of a template, which include the names of its variables. Self-contained lookups are skipped."""
+    return tuple(dict.fromkeys(_WORD.findall(_SELF_CONTAINED_LOOKUP.sub("", template))))
 
 
 def templates_in(value: t.Any) -> t.Iterator[str]:

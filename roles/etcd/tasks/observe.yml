@@ -7,8 +7,7 @@
     spec: __etcd_spec
     validated: "{{ __etcd_again | default(false) }}"
     earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
-    verify_backup: "{{ __etcd_verifies | default(false) }}"
-    performance: "{{ __etcd_verifies | default(false) }}"
+    for_status: "{{ __etcd_for_status | default(false) }}"
     installs_client: "{{ __etcd_installs_client | default(false) }}"
     restic: "{{ __etcd_restic }}"
     password: "{{ etcd_auth_password | default(omit, true) }}"

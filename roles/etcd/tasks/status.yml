@@ -5,7 +5,7 @@
 - name: Observe the host
   ansible.builtin.import_tasks: observe.yml
   vars:
-    __etcd_verifies: true
+    __etcd_for_status: true
 
 # In a file of its own, so that only hosts for which a condition around the role is true count as the first one.
 - name: Show the status of the clusters

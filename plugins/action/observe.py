@@ -92,6 +92,7 @@ class ActionModule(ValidatingAction):
         own = own.changed({OBSERVED: as_data(observed), **unset})
         fields = _STATUS_FIELDS if for_status else MemberSpec.__dataclass_fields__
         observed["spec"], observed["follows"] = _evaluate_spec(own, computed, fields, observed["version"])
+        observed["for_status"] = bool(for_status)
         warned = [*result.get("warnings", ()), *observed.get("warnings", ())]
         return {**result, **observed, **({"warnings": warned} if warned else {})}
 

@@ -49,7 +49,7 @@ def statuses(
     """Return the status of each cluster that has a host in the play, in the order of their first hosts."""
     selected = set(map(str, variables["ansible_play_hosts_all"]))
     clusters: dict[str, list[PlayHost]] = {}
-    for play_host in play_hosts(hosts, variables, variables_of):
+    for play_host in play_hosts(hosts, variables, variables_of, for_status=True):
         clusters.setdefault(play_host.known.cluster, []).append(play_host)
     return tuple(
         cluster_status(

@@ -70,6 +70,11 @@ EXAMPLES: |
       spec: __etcd_spec
     register: __etcd_observed
 RETURN:
+  for_status:
+    description: The value of O(for_status). M(quorum.etcd.plan) ignores a result in which it is V(true).
+    returned: success
+    type: bool
+    sample: false
   server:
     description: The observed state, see RV(quorum.etcd.server_info#module:server).
     returned: success

@@ -85,10 +85,15 @@ class _HostRecord(t.NamedTuple):
 
 
 def play_hosts(
-    hosts: t.Iterable[str], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None = None
+    hosts: t.Iterable[str],
+    variables: t.Mapping[str, t.Any],
+    variables_of: VariablesOf | None = None,
+    *,
+    for_status: bool = False,
 ) -> tuple[PlayHost, ...]:
     """Return the hosts of ``known_hosts`` with their observations, or with the reasons why they have none.
 
+    :param for_status: whether an observation for a status counts, although its spec has only a few fields.
     :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
     """
     records = _read_records(hosts, variables["hostvars"])
@@ -98,8 +103,9 @@ def play_hosts(
 
     def play_host(known: KnownHost) -> PlayHost:
         record = records[known.host]
+        has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
         # Observations of earlier batches are out of date.
-        if known.host in acting and record.result.get("spec"):
+        if known.host in acting and has_spec:
             return _observed_host(known, record)
         if known.host not in everyone or known.host in acting:
             return PlayHost(known, absent="was excluded from this run")

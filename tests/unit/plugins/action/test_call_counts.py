@@ -95,10 +95,14 @@ class Play:
         self._hostvars[host]["__etcd_observed"] = result
         return result, calls
 
-    def run_once(self, action: types.ModuleType, **options: t.Any) -> tuple[dict[str, t.Any], Calls]:
-        """Observe all hosts with these options, and run an action that reads all observations."""
+    def observe_all(self, **options: t.Any) -> Play:
+        """Run the action ``observe`` on all hosts, and return this play."""
         for host in self.hosts:
             assert not self.observe(host, **options)[0].get("failed")
+        return self
+
+    def run_once(self, action: types.ModuleType) -> tuple[dict[str, t.Any], Calls]:
+        """Run an action that reads the registered observations of all hosts."""
         with mock.patch.object(action, "variables_in", return_value=self._hostvars.__getitem__):
             return self._act(action, self.hosts[0], {"hosts": self.hosts})
 
@@ -163,7 +167,7 @@ def test_an_earlier_observation_is_decoded_once() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("settings", [{}, {"snapshot-count": 54321}], ids=["idempotent", "changed"])
 def test_a_plan_computes_each_value_once_for_a_host(settings: dict[str, int]) -> None:
-    result, calls = Play(etcd_settings=settings).run_once(plan)
+    result, calls = Play(etcd_settings=settings).observe_all().run_once(plan)
     assert [part["length"] for part in result["hosts"].values()] == ([SIZE] * SIZE if settings else [])
     assert calls.others == {"desired_member": SIZE, "read": SIZE, "raw_variables": SIZE}
     assert [calls.decoded[kind] for kind in ("ObservedHost", "ObservedSystem", "ObservedEndpoint")] == [SIZE] * 3
@@ -175,8 +179,8 @@ def test_a_plan_computes_each_value_once_for_a_host(settings: dict[str, int]) ->
 
 @pytest.mark.long
 def test_a_status_reads_each_observation_once() -> None:
-    result, calls = Play(etcd_name=trust_as_template("{{ inventory_hostname }}")).run_once(status, for_status=True)
-    assert result["msg"] == Play().run_once(status)[0]["msg"]
+    result, calls = Play().observe_all(for_status=True).run_once(status)
+    assert result["msg"] == Play().observe_all().run_once(status)[0]["msg"]
     assert calls.others == {"raw_variables": SIZE}
     assert [calls.decoded[kind] for kind in ("ObservedHost", "ObservedSystem", "ObservedEndpoint")] == [SIZE] * 3
 
@@ -210,3 +214,14 @@ def test_a_status_validates_the_variables_that_it_needs(name: str, value: t.Any)
     assert name in result["msg"]
     assert result == play.observe("etcd1")[0]
     assert not play.module.called
+
+
+@pytest.mark.long
+def test_a_plan_does_not_use_the_partial_spec_of_an_earlier_status() -> None:
+    """The role may be included on a condition that is false for a host, which then keeps its earlier result."""
+    play = Play()
+    for host in play.hosts:
+        play.observe(host, for_status=host == "etcd3")
+    result, _calls = play.run_once(plan)
+    assert "etcd3 was excluded from this run" in result["msg"]
+    assert not any(part.get("failed") for part in result["hosts"].values())

@@ -116,6 +116,7 @@ def test_the_spec_is_evaluated_with_the_observation() -> None:
         "spec": spec,
         "address": "192.0.2.11",
         "follows": False,
+        "for_status": False,
         "version": "",
         "pipelining": True,
     }

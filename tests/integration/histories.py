@@ -50,7 +50,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import Cluster, peers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import Cluster, collect_members, peers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -377,7 +377,7 @@ class Site:
                 Task(
                     step,
                     desired[step.host],
-                    peers(desired[step.host], made, cluster),
+                    peers(desired[step.host], made, cluster, collect_members(cluster, desired.values())),
                     budgets.get(step.host),
                     gate_timeout,
                     turn.is_simultaneous(step),

@@ -23,7 +23,9 @@ from urllib.parse import urlsplit
 from .._address import ip_of, is_loopback, shown
 from .._files import list_directory, read_bytes
 from .._model import Listener, ObservedProcess
-from .environment import is_proxy, parse_file, parse_flags, redact
+from .config_file_exchange import read_settings
+from .environment import redact
+from .flags import is_proxy, parse_flags
 
 _LISTENING = "0A"
 _END = 0.1  # seconds in which a process that has let its files go closes its sockets
@@ -118,10 +120,11 @@ def _settings(pid: int, root: str) -> dict[str, str]:
 
 
 def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: str, inside: str = "") -> dict[str, str]:
-    """The settings of an etcd with these variables and arguments, by the names of their variables.
+    """Return the settings of an etcd with these variables and arguments, by variable name.
 
     :param start: its working directory.
     :param inside: its root directory: in a container, a file may be another one than that of its name on the host.
+    :raises DataError: the configuration file needs PyYAML, see ``config_file_exchange``.
     """
     settings = {k: v for k, v in variables.items() if k.startswith(("ETCD_", "QUORUM_"))}
     settings.update(parse_flags(words))
@@ -129,8 +132,8 @@ def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: s
     if not path:
         return settings
     path = os.path.join(start, path)
-    text = (_read(f"{inside}{path}") or _read(path)).decode(errors="replace")
-    return {**parse_file(text), _CONFIG_FILE: settings[_CONFIG_FILE]}
+    content = _read(f"{inside}{path}") or _read(path)
+    return {**read_settings(content, path), _CONFIG_FILE: settings[_CONFIG_FILE]}
 
 
 def is_etcd(pid: int, *, root: str = "/proc") -> bool:
@@ -148,10 +151,17 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
     return {
         pid: "" if in_container(pid, root=root) else unit_of(pid, root=root)
         for pid in every(root=root)
-        if is_etcd(pid, root=root)
-        and not set(arguments(pid, root=root)[1:2]) & _PROXY_COMMANDS
-        and not is_proxy(_settings(pid, root))
+        if is_etcd(pid, root=root) and not _is_proxy(pid, root)
     }
+
+
+def _is_proxy(pid: int, root: str) -> bool:
+    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy."""
+    if not _PROXY_COMMANDS.isdisjoint(arguments(pid, root=root)[1:2]):
+        return True
+    # Only members have a WAL. Checking that first avoids a request to the controller for another instance's file.
+    has_wal = any(path.endswith(".wal") for path in files(pid, root=root))
+    return not has_wal and is_proxy(_settings(pid, root))
 
 
 def in_container(pid: int, *, root: str = "/proc") -> bool:

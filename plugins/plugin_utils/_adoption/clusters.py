@@ -13,7 +13,7 @@ import typing as t
 
 from ...module_utils._address import host_of
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._instance.environment import is_proxy
+from ...module_utils._instance.flags import is_proxy
 from ...module_utils._instance.unit import conflicting_drop_ins
 from ...module_utils._model import ObservedEndpoint, ObservedHost
 from .._desired.settings_table import LINES

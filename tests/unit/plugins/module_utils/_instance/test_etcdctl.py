@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import Command
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.etcdctl_wrapper import Command
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
 
 SETTINGS = {"ETCDCTL_ENDPOINTS": "https://10.0.0.1:2379", "ETCDCTL_KEY": "/etc/it's a $KEY", "NO_PROXY": "10.0.0.1"}

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import (
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.listen_addresses import (
     listen_addresses,
     port_conflicts,
     unassigned_addresses,

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._address import bracketed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import variable_of
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import variable_of
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.surroundings import of_unit
 from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Member,

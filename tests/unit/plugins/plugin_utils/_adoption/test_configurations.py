@@ -12,8 +12,9 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.config_file import parse_file
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.contained import seen_from_host, volume_of
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import parse_file, parse_flags
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import parse_flags
 from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
@@ -112,7 +113,7 @@ CASES |= {
 
 
 def server_of(case: Case) -> ObservedServer:
-    settings = parse_flags(case.flags.split()) if case.flags else parse_file(case.file)
+    settings = parse_flags(case.flags.split()) if case.flags else parse_file(case.file.encode())
     if case.keeper is not None and case.keeper.ports is not None:
         settings = seen_from_host(settings, case.keeper.ports)
     named = {name.removeprefix("ETCD_").lower().replace("_", "-"): value for name, value in settings.items()}

@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognize the certificates that the collection manages by their file names. Pure.
+
+Another tool may keep its certificates in the same directory, even under the same names. But only the collection names
+CA files after a digest of their content.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import typing as t
+
+TLS = "tls"  # the directory of these certificates, see key_directory
+
+_AUTHORITY = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
+_OWN = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_AUTHORITY.pattern}")
+
+
+def is_authority(path: str) -> bool:
+    """Return whether a file is named like the CA files that the collection writes."""
+    return _AUTHORITY.fullmatch(posixpath.basename(path)) is not None
+
+
+def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
+    """Return whether a server uses certificates that the collection manages."""
+    authority = environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
+    return posixpath.dirname(authority) == posixpath.join(config_dir, TLS) and is_authority(authority)
+
+
+def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
+    """Return the names in an instance's TLS directory that belong to files of the collection."""
+    return tuple(name for name in names if _OWN.fullmatch(name)) if any(map(is_authority, names)) else ()

@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import Invalid
 from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
     OWNER,
-    NamedCluster,
     claim,
     claim_copies,
     directory_of_play,
@@ -28,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
     own_directory,
     with_former_ids,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 PRODUCTION = NamedCluster((), ("10.0.0.1:2380", "10.0.0.2:2380"), ("etcd1", "etcd2"), "etcd", ("prod.yml",))

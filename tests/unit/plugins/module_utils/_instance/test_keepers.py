@@ -14,11 +14,17 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import keepers, static_pods
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import (
+    adoptable,
+    keeper_search,
+    keepers,
+    static_pods,
+    unmanaged_process,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.adoptable import AdoptableService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.containers import Engine
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers import AdoptableService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.mounts import candidates, mounts
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.relocation import Places, note_origin
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.systemd import SystemdService
@@ -176,10 +182,10 @@ class Engines:
 def server(monkeypatch: pytest.MonkeyPatch) -> None:
     """A server below the main process of its container, with its data on the host."""
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
-    monkeypatch.setattr(keepers, "pod_of", lambda _arguments: None)
+    monkeypatch.setattr(keeper_search, "pod_of", lambda _arguments: None)
     monkeypatch.setattr(_process, "above", lambda _pid: [70, 1])
     monkeypatch.setattr(_process, "every", list)
-    monkeypatch.setattr(keepers, "_data_dir", lambda _pid: "/var/lib/etcd")
+    monkeypatch.setattr(keeper_search, "host_data_dir", lambda _pid: "/var/lib/etcd")
 
 
 @pytest.mark.usefixtures("server")
@@ -194,7 +200,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
 )
 def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, problem: str) -> None:
-    keeper = keepers.keeper_of(71, "etcd", engines)
+    keeper = keeper_search.keeper_of(71, "etcd", engines)
     assert keeper is not None
     assert keeper.name == "etcd1"
     assert keeper.problem.startswith(problem)
@@ -204,10 +210,10 @@ def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, pr
 @pytest.mark.usefixtures("server")
 def test_a_container_of_another_unit() -> None:
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Set etcd_service to quadlet.",
-        lambda: taken_over(keepers.keeper_of(71, "etcd", Engines(unit="quadlet.service"))),
-        lambda: taken_over(keepers.keeper_of(71, "quadlet", Engines(unit="quadlet.service"))),
+        lambda: taken_over(keeper_search.keeper_of(71, "etcd", Engines(unit="quadlet.service"))),
+        lambda: taken_over(keeper_search.keeper_of(71, "quadlet", Engines(unit="quadlet.service"))),
     )
 
 
@@ -217,14 +223,14 @@ def test_a_container_that_podman_starts_at_each_boot() -> None:
 
     def disable() -> None:
         engines.enabled = 1
-        taken_over(keepers.keeper_of(71, "etcd", engines))
+        taken_over(keeper_search.keeper_of(71, "etcd", engines))
 
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Disable podman-restart.service (systemctl disable --now podman-restart.service), or upgrade Podman to 5.1.",
-        lambda: taken_over(keepers.keeper_of(71, "etcd", engines)),
+        lambda: taken_over(keeper_search.keeper_of(71, "etcd", engines)),
         disable,
-        lambda: taken_over(keepers.keeper_of(71, "etcd", Engines(engine="podman"))),
+        lambda: taken_over(keeper_search.keeper_of(71, "etcd", Engines(engine="podman"))),
     )
 
 
@@ -235,12 +241,12 @@ def test_a_container_that_another_one_would_follow() -> None:
     def run_by(**labels: str) -> None:
         engines = Engines(restarts="no")
         engines.containers[0]["Config"]["Labels"] = {name.replace("_", "."): value for name, value in labels.items()}
-        taken_over(keepers.keeper_of(71, "etcd", engines))
+        taken_over(keeper_search.keeper_of(71, "etcd", engines))
 
     with pytest.raises(Refused, match=r"would start another server with its data .* without Docker Swarm"):
         run_by(com_docker_swarm_task="x")
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Run the same container by docker alone first, without Nomad.",
         lambda: run_by(com_hashicorp_nomad_job="x"),
         run_by,
@@ -253,11 +259,11 @@ def test_data_that_ends_with_its_container(monkeypatch: pytest.MonkeyPatch) -> N
     engines.containers[0]["HostConfig"]["AutoRemove"] = True
 
     def with_data_in(path: str) -> None:
-        monkeypatch.setattr(keepers, "_data_dir", lambda _pid: path)
-        taken_over(keepers.keeper_of(71, "etcd", engines))
+        monkeypatch.setattr(keeper_search, "host_data_dir", lambda _pid: path)
+        taken_over(keeper_search.keeper_of(71, "etcd", engines))
 
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Replace the member by one with its data in a directory of the host.",
         lambda: with_data_in(f"/var/lib/docker/volumes/{'0a' * 32}/_data"),
         lambda: with_data_in("/srv/etcd"),
@@ -275,10 +281,10 @@ def test_a_container_in_the_network_of_another_one(monkeypatch: pytest.MonkeyPat
         engines = Engines(restarts="no")
         engines.containers[0]["HostConfig"]["NetworkMode"] = network
         engines.containers[0]["NetworkSettings"] = {"Ports": {f"{port[1:]}/tcp": at for port, at in ports.items()}}
-        taken_over(keepers.keeper_of(71, "etcd", engines))
+        taken_over(keeper_search.keeper_of(71, "etcd", engines))
 
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Run it with a network and published ports of its own first, and the same data.",
         lambda: run_in("container:0a1b"),
         lambda: run_in("bridge", _2379=[{"HostIp": "192.0.2.1", "HostPort": "2379"}]),
@@ -296,31 +302,33 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
         engines = Engines(restarts="no")
         places = [{"HostIp": host, "HostPort": port} for host, _colon, port in (one.partition(":") for one in ports)]
         engines.containers[0]["NetworkSettings"] = {"Ports": {"2379/tcp": places}}
-        monkeypatch.setattr(keepers, "_data_dir", lambda _pid: data)
-        monkeypatch.setattr(keepers, "pod_of", lambda _words: Keeper("kubelet", "/pods/etcd.yaml") if in_pod else None)
+        monkeypatch.setattr(keeper_search, "host_data_dir", lambda _pid: data)
+        monkeypatch.setattr(
+            keeper_search, "pod_of", lambda _words: Keeper("kubelet", "/pods/etcd.yaml") if in_pod else None
+        )
         monkeypatch.setattr(_process, "has_own_network", lambda _pid: own_network)
-        taken_over(keepers.keeper_of(71, "etcd", engines))
+        taken_over(keeper_search.keeper_of(71, "etcd", engines))
 
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Replace the member by one with its data in a directory of the host.",
         lambda: run_with("", "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Mount the same file system at a directory of the host, and give the container that (--volume).",
         lambda: run_with(volume, "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Publish its port where clients can use it, such as with -p 127.0.0.1:2379:2379, and let them connect there.",
         lambda: run_with("/srv/etcd"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Set hostNetwork: true in /pods/etcd.yaml.",
         lambda: run_with("/srv/etcd", in_pod=True),
         lambda: run_with("/srv/etcd", in_pod=True, own_network=False),
@@ -347,7 +355,7 @@ def test_the_unit_whose_container_may_have_no_name(
     monkeypatch.setattr(_process, "every", lambda: [60])
     monkeypatch.setattr(_process, "arguments", lambda _pid: words)
     monkeypatch.setattr(_process, "unit_of", lambda _pid: "etcd.service")
-    keeper = keepers.keeper_of(71, "etcd", engines)
+    keeper = keeper_search.keeper_of(71, "etcd", engines)
     assert keeper is not None
     assert keeper.unit == ("" if given == ["sh"] else "etcd.service")
 
@@ -357,7 +365,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     engines = Engines()
     engines.containers = []
     monkeypatch.setattr(_process, "unit_of", lambda _pid: "kv.service")
-    keeper = keepers.keeper_of(71, "etcd", engines)
+    keeper = keeper_search.keeper_of(71, "etcd", engines)
     assert keeper is not None
     assert "container of kv.service that neither Docker nor Podman of root runs" in keeper.problem
     contained = {71}
@@ -365,8 +373,8 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(_process, "in_container", contained.__contains__)
 
     def adopt() -> None:
-        pid = keepers.kept_server(["/var/lib/etcd"])
-        taken_over(keepers.keeper_of(pid, "etcd", engines) if pid else None)
+        pid = keeper_search.kept_server(["/var/lib/etcd"])
+        taken_over(keeper_search.keeper_of(pid, "etcd", engines) if pid else None)
 
     def run_by_docker() -> None:
         engines.containers = Engines().containers
@@ -378,7 +386,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
         adopt()
 
     tried(
-        "module_utils/_instance/keepers.py",
+        "module_utils/_instance/keeper_search.py",
         "Run the same by one of them first, or without a container, with the data in /var/lib/etcd.",
         adopt,
         run_by_docker,
@@ -391,7 +399,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
 def test_a_container_stops_for_good_and_starts_as_before(monkeypatch: pytest.MonkeyPatch, policy: str) -> None:
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
     engines = Engines(restarts=policy)
-    keeper = keepers.keeper_of(71, "etcd", engines)
+    keeper = keeper_search.keeper_of(71, "etcd", engines)
     assert keeper is not None
     control = keepers.Keepers(SystemdService("etcd", no_command), engines)
     control.stop(keeper, 71)
@@ -422,8 +430,9 @@ def test_a_packaged_unit_is_still_enabled_without_that_of_the_collection(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_packaged: bool
 ) -> None:
     """Otherwise, the member would be down after the next boot."""
-    service = AdoptableService("etcd", no_command, "/var/lib/etcd", Files(str(tmp_path)))
-    service.path = str(tmp_path / "etcd.service")
+    systemd = SystemdService("etcd", no_command)
+    systemd.path = str(tmp_path / "etcd.service")
+    service = AdoptableService(systemd, no_command, "/var/lib/etcd", Files(str(tmp_path)))
     Path(service.path).write_text("[Service]\n")
     enabled = [True]
 
@@ -437,9 +446,13 @@ def test_a_packaged_unit_is_still_enabled_without_that_of_the_collection(
     assert enabled == [is_packaged]
 
 
+def adoptable_service(run: t.Any, files: Files) -> AdoptableService:
+    return AdoptableService(SystemdService("etcd", run), run, "/var/lib/etcd", files)
+
+
 def test_a_server_that_does_not_stop_goes_on_as_before(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
-    monkeypatch.setattr(keepers, "STOP_LIMIT", 0.0)
+    monkeypatch.setattr(keepers, "STOP_TIMEOUT_SECONDS", 0.0)
     control = keepers.Keepers(SystemdService("etcd", no_command), no_command)
     with pytest.raises(ServiceError, match="did not stop its server"):
         control.stop(Keeper("kubelet", str(manifest)), 8)
@@ -467,15 +480,14 @@ def test_a_server_in_a_container_is_that_of_its_future_unit(
     keeper = Keeper("docker", "etcd1")
     process = ObservedProcess(71, "/usr/local/bin/etcd", {"ETCD_CERT_FILE": "certs/a.pem", "ETCD_NAME": "a"}, 0.0)
     monkeypatch.setattr(_process, "directory", lambda _pid: "/opt")
-    adoptable = "ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers"
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
     monkeypatch.setattr(SystemdService, "observe", lambda _self, _pid: process)
-    monkeypatch.setattr(f"{adoptable}.kept_server", lambda _path: 71)
-    monkeypatch.setattr(f"{adoptable}.keeper_of", lambda *_arguments: keeper)
-    monkeypatch.setattr(keepers, "host_path", lambda _pid, path: f"/host{path}")
-    monkeypatch.setattr(keepers, "_data_dir", lambda _pid: "/var/lib/etcd")
+    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "keeper_of", lambda *_arguments: keeper)
+    monkeypatch.setattr(unmanaged_process, "host_path", lambda _pid, path: f"/host{path}")
+    monkeypatch.setattr(unmanaged_process, "host_data_dir", lambda _pid: "/var/lib/etcd")
     monkeypatch.setattr(Engine, "described", lambda _engine, _name: [{"HostConfig": {"Memory": 1024}}])
-    service = AdoptableService("etcd", no_command, "/var/lib/etcd", Files(str(tmp_path)))
+    service = adoptable_service(no_command, Files(str(tmp_path)))
     assert service.observed().main_pid == (0 if managed else 71)
     observed = service.observe(71)
     assert observed is not None
@@ -491,18 +503,17 @@ def test_a_keeper_that_is_to_start_its_server_again(
     manifest: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The kubelet takes a while. Until then the service is no failed one, and to stop it means to stop the kubelet."""
-    adoptable = "ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers"
     unit: list[str | None] = [None]
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
     monkeypatch.setattr(SystemdService, "stop", lambda _self: None)
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
     monkeypatch.setattr(SystemdService, "unit", lambda _self: unit[0])
-    monkeypatch.setattr(f"{adoptable}.kept_server", lambda _path: 0)
-    monkeypatch.setattr(keepers, "KUBELET_PAUSE", 0.0)
+    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 0)
+    monkeypatch.setattr(keepers, "KUBELET_DELAY_SECONDS", 0.0)
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit=None, unmanaged=True, keeper=Keeper("kubelet", str(manifest)))
     files.write_environment({"ETCD_NAME": "a"})
-    service = AdoptableService("etcd", no_command, "/var/lib/etcd", files)
+    service = adoptable_service(no_command, files)
     assert service.observed().state == "activating"
     service.stop()
     assert not manifest.exists()
@@ -521,7 +532,7 @@ def data(tmp_path: Path) -> Path:
 @pytest.mark.usefixtures("server")
 def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is between two attempts. Others have the same directory, too."""
-    monkeypatch.setattr(keepers, "keeper_of_data", lambda _path: None)
+    monkeypatch.setattr(keeper_search, "keeper_of_data", lambda _path: None)
     engines = Engines()
     engines.containers = [
         container(0, "old", data, day=1),
@@ -530,22 +541,22 @@ def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: py
         container(9, "monitoring", "/", day=21, image="quay.io/prometheus/node-exporter"),
     ]
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert keepers.idle_keeper(str(data), service, engines) == Keeper("docker", "etcd1", restarts="always")
+    assert keeper_search.idle_keeper(str(data), service, engines) == Keeper("docker", "etcd1", restarts="always")
     Path(service.path).parent.mkdir(parents=True)
     Path(service.path).write_text(
         "[Service]\nExecStartPre=-/usr/bin/docker rm -f etcd1\nExecStart=/usr/local/bin/etcd\n"
     )
-    keeper = keepers.idle_keeper(str(data), service, engines)
+    keeper = keeper_search.idle_keeper(str(data), service, engines)
     assert keeper is not None
     assert keeper.unit == "etcd.service"
     (data / "member").rmdir()
-    assert keepers.idle_keeper(str(data), service, engines) is None
+    assert keeper_search.idle_keeper(str(data), service, engines) is None
 
 
 def test_the_pod_that_may_start_a_server_again(data: Path, manifest: Path) -> None:
     manifest.write_text(f"{MANIFEST}  volumes:\n  - hostPath:\n      path: {data}\n")
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert keepers.idle_keeper(str(data), service, no_command) == Keeper("kubelet", str(manifest))
+    assert keeper_search.idle_keeper(str(data), service, no_command) == Keeper("kubelet", str(manifest))
 
 
 @pytest.mark.parametrize("runs_it", [False, True])
@@ -553,9 +564,8 @@ def test_a_manifest_that_was_written_again(
     manifest: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, runs_it: bool
 ) -> None:
     """kubeadm does that. Its pod fails beside the server of the collection, unless it was faster at boot."""
-    adoptable = "ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers"
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True, main_pid=5))
-    monkeypatch.setattr(f"{adoptable}.kept_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
     monkeypatch.setattr(_process, "has_log_open", lambda _pid: runs_it)
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
     keeper = Keeper("kubelet", str(manifest))
@@ -563,36 +573,34 @@ def test_a_manifest_that_was_written_again(
     files.save_previous(unit=None, unmanaged=True, keeper=keeper)
     files.write_environment({"QUORUM_CONFIG_DIGEST": "1"})
     files.finish_update()
-    observed = AdoptableService("etcd", no_command, "/var/lib/etcd", files).observed()
+    observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.keeper) == ((71, None) if runs_it else (5, keeper))
     static_pods.remove_manifest(str(manifest))
-    assert AdoptableService("etcd", no_command, "/var/lib/etcd", files).observed().main_pid == 5
+    assert adoptable_service(no_command, files).observed().main_pid == 5
 
 
 @pytest.mark.usefixtures("server")
 def test_a_stopped_container_keeps_its_restart_policy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is not adopted yet, so that the policy is stored nowhere else."""
-    adoptable = "ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers"
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
     monkeypatch.setattr(SystemdService, "stop", lambda _self: None)
-    monkeypatch.setattr(f"{adoptable}.kept_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
     engines = Engines()
-    AdoptableService("etcd", engines, "/var/lib/etcd", Files(str(tmp_path))).pause()
+    adoptable_service(engines, Files(str(tmp_path))).pause()
     assert engines.calls == ["stop --time=30 etcd1"]
 
 
 @pytest.mark.usefixtures("server")
 def test_a_container_that_its_former_tool_has_started_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """As kubespray does when it runs again."""
-    adoptable = "ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers"
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True, state="active"))
-    monkeypatch.setattr(f"{adoptable}.kept_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
     monkeypatch.setattr(_process, "has_log_open", lambda _pid: True)
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit=None, unmanaged=True, keeper=Keeper("docker", "etcd1"))
     files.write_environment({"QUORUM_CONFIG_DIGEST": "1"})
     files.finish_update()
-    assert AdoptableService("etcd", Engines(), "/var/lib/etcd", files).observed().main_pid == 71
+    assert adoptable_service(Engines(), files).observed().main_pid == 71
 
 
 def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -605,8 +613,8 @@ def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPa
 
     monkeypatch.setattr(Engine, "call", call)
     networks: dict[str, t.Any] = {"NetworkSettings": {"Networks": {"shop_default": {}, "bridge": {}}}}
-    assert keepers._neighbours(Engine("docker", no_command), networks) == ["kv", "web"]
-    assert keepers._neighbours(Engine("docker", no_command), {"NetworkSettings": {"Networks": None}}) == []
+    assert unmanaged_process._neighbours(Engine("docker", no_command), networks) == ["kv", "web"]
+    assert unmanaged_process._neighbours(Engine("docker", no_command), {"NetworkSettings": {"Networks": None}}) == []
     assert asked == ["--filter=network=shop_default"]
 
 
@@ -616,7 +624,7 @@ def test_a_container_that_has_its_data_back(tmp_path: Path, monkeypatch: pytest.
     files.save_previous(unit="the former one", unmanaged=True, keeper=Keeper("podman", "kv"))
     note_origin(files, Places.of("/volumes/kv/_data"))
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True))
-    monkeypatch.setattr(keepers, "data_in_containers", lambda: {71: "/volumes/kv/_data"})
-    monkeypatch.setattr(keepers, "keeper_of", lambda *_arguments: Keeper("podman", "kv"))
-    observed = AdoptableService("etcd", no_command, "/var/lib/etcd", files).observed()
+    monkeypatch.setattr(keeper_search, "data_in_containers", lambda: {71: "/volumes/kv/_data"})
+    monkeypatch.setattr(adoptable, "keeper_of", lambda *_arguments: Keeper("podman", "kv"))
+    observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.state) == (71, "active")

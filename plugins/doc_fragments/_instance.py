@@ -63,4 +63,10 @@ options:
     description: The system user of the server. Not used for a Procfile, whose servers run as the user that starts them.
     type: str
     default: etcd
+  parsed_config_files:
+    description:
+      - The settings of etcd's configuration files, which the controller parses for a host without PyYAML.
+      - The action plugin sets this option, except in a task with C(async). Tasks need not set it.
+    type: str
+    version_added: 1.1.0
 """

@@ -167,6 +167,7 @@ def instance_spec() -> ArgumentSpec:
         "procfile_dir": {"type": "path"},
         "procfile_runner": {"type": "str", "default": "honcho"},
         "owner": {"type": "str", "default": "etcd"},
+        "parsed_config_files": {"type": "str", "no_log": True},
     }
     return ArgumentSpec(own, required_if=[("deployment", "procfile", ("procfile_dir",))])
 

@@ -18,7 +18,7 @@ from ._address import host_of, is_loopback, meet, unreachable
 from ._errors import InvalidInput
 from ._files import read_bytes
 from ._instance import stateless as _stateless
-from ._instance.environment import parse_flags
+from ._instance.flags import parse_flags
 
 
 def run(

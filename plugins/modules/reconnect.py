@@ -89,6 +89,7 @@ from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, co
 from ..module_utils._client.client import Client
 from ..module_utils._client.transport import local_url
 from ..module_utils._errors import ClientError
+from ..module_utils._instance.config_file_exchange import with_controller_parser
 from ..module_utils._instance.files import Files
 from ..module_utils._instance.instance import (
     DesiredServer,
@@ -181,7 +182,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run_module(act, argument_spec(), OSError)
+    run_module(with_controller_parser(act), argument_spec(), OSError)
 
 
 if __name__ == "__main__":

@@ -228,6 +228,7 @@ from ..module_utils._errors import InvalidInput, PermissionDenied, Refused, Unau
 from ..module_utils._files import remove_file
 from ..module_utils._identity import Identity
 from ..module_utils._instance import datadir
+from ..module_utils._instance.config_file_exchange import with_controller_parser
 from ..module_utils._instance.files import Files
 from ..module_utils._instance.instance import instance_of, owner_of, service_of, stop
 from ..module_utils._instance.owner import Owner
@@ -590,7 +591,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
-    run_module(act, argument_spec(), shutil.Error, OSError)
+    run_module(with_controller_parser(act), argument_spec(), shutil.Error, OSError)
 
 
 if __name__ == "__main__":

@@ -414,6 +414,7 @@ from ..module_utils._argspec import (
 from ..module_utils._background import OPTIONS, in_background
 from ..module_utils._errors import InvalidInput, Refused
 from ..module_utils._instance import datadir as _datadir
+from ..module_utils._instance.config_file_exchange import with_controller_parser
 from ..module_utils._instance.files import PREVIOUS
 from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
 from ..module_utils._instance.mounts import is_below
@@ -671,7 +672,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    run_module(act, server_spec())
+    run_module(with_controller_parser(act), server_spec())
 
 
 if __name__ == "__main__":

@@ -1257,6 +1257,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, instance_spec, run_module
+from ..module_utils._instance.config_file_exchange import with_controller_parser
 from ..module_utils._instance.instance import (
     connector,
     instance_of,
@@ -1337,7 +1338,7 @@ def main() -> None:
         "ports": {"type": "list", "elements": "int", "default": []},
         "python_requirements": {"type": "list", "elements": "str"},
     }
-    run_module(act, ArgumentSpec(own, instance_spec(), connection_spec()))
+    run_module(with_controller_parser(act), ArgumentSpec(own, instance_spec(), connection_spec()))
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 
@@ -15,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils._duration import epoch_of
 from ..module_utils._errors import InvalidInput, QuorumError
 from ..module_utils._files import read_text
+from ..module_utils._instance import config_file_exchange
 from ._compat import CORE
 from ._host_tool import build_archive, tool_checksum
 from ._injected_facts import refuse_injected_facts
@@ -57,10 +59,7 @@ class Action(ActionBase):
         :raises InvalidInput: the host's Python cannot read the module.
         """
         options = {**options, **host_tool_options(module, options)}
-        answer = self._execute_module(
-            f"quorum.etcd.{module}", options, task_vars=variables, **self._execution_options()
-        )
-        result = filter_result(module, answer)
+        result = filter_result(module, self._execute(module, options, variables))
         printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a terminal joins them
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
@@ -69,6 +68,29 @@ class Action(ActionBase):
                 "path, such as /usr/bin/python3.11.",
             )
         return result
+
+    def _execute(self, module: str, options: Result, variables: Result) -> Result:
+        """Run a module, and repeat the call while the module asks for configuration files to be parsed."""
+        execution = self._execution_options()
+        # The result of an asynchronous call does not pass through here, so it must not contain a file.
+        offers_parser = module in config_file_exchange.MODULES and not execution.get("wrap_async")
+        parsed = self._parsed_config_files
+        while True:
+            if offers_parser:
+                options = {**options, config_file_exchange.OPTION: config_file_exchange.option_value(parsed)}
+            answer: Result = self._execute_module(f"quorum.etcd.{module}", options, task_vars=variables, **execution)
+            request = answer.pop(config_file_exchange.RESULT_KEY, None)
+            if not offers_parser or len(parsed) >= config_file_exchange.MAX_FILES:
+                return answer
+            requested = config_file_exchange.parse_requested(request)
+            if requested.keys() <= parsed.keys():
+                return answer
+            parsed.update(requested)
+
+    @functools.cached_property
+    def _parsed_config_files(self) -> dict[str, dict[str, str]]:
+        """Return the settings that were parsed for this task's host so far, by file digest."""
+        return {}
 
     def _execution_options(self) -> Result:
         """Return further arguments for ``_execute_module``."""

@@ -21,7 +21,7 @@ from ._desired.datacenters import STANDS_BY
 from ._desired.member import desired_release
 from ._desired.variables import MemberSpec, connect_options, listen_address
 from ._inventory_dir import existing
-from ._owner import NamedCluster
+from ._owner_evidence import NamedCluster
 from ._planner.plan import (
     BACKUP,
     CERTIFY,

@@ -23,7 +23,8 @@ from ._desired.tls import NONE, TlsChange, inventory_address, next_change
 from ._desired.validate_cluster import check_steps
 from ._desired.variables import MemberSpec, identity_of
 from ._host_plan import Cluster
-from ._owner import NamedCluster, claim, own_copies, own_directory, with_former_ids
+from ._owner import claim, own_copies, own_directory, with_former_ids
+from ._owner_evidence import NamedCluster
 from ._planner.fencing import find_lost_members
 from ._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from ._planner.refusals import Refusals

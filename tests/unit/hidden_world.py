@@ -29,12 +29,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import note_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import identity_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
-    NamedCluster,
-    claim,
-    own_directory,
-    with_former_ids,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import claim, own_directory, with_former_ids
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.reboots import Group, Place, plan_reboots

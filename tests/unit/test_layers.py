@@ -66,6 +66,7 @@ LAYERS = (
     "plugin_utils/_planner",
     "plugin_utils/_adoption",
     "plugin_utils/_inventory_dir",
+    "plugin_utils/_owner_evidence",
     "plugin_utils/_owner",
     "plugin_utils/_tls",
     "plugin_utils/_host_plan",
@@ -106,6 +107,7 @@ PURE_LAYERS = (
     "plugin_utils/_dns_records",
     "plugin_utils/_planner",
     "plugin_utils/_adoption",
+    "plugin_utils/_owner_evidence",
     "plugin_utils/_turn",
     "filter",
 )

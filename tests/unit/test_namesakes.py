@@ -33,13 +33,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository i
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import Stored, note_of, stored
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import (
-    NamedCluster,
-    claim,
-    claim_copies,
-    own_copies,
-    own_directory,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import claim, claim_copies, own_copies, own_directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.decide import Attempt
 from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.inventory import Inventory
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write

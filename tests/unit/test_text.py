@@ -35,7 +35,7 @@ from hypothesis import strategies as st
 from prometheus_client.parser import text_string_to_metric_families
 
 from ansible_collections.quorum.etcd.plugins.module_utils._envfile import parse, parse_raw, render_quoted, render_raw
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import (
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.etcdctl_wrapper import (
     Command,
     render_command,
     render_environment,

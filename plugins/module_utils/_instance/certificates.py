@@ -18,7 +18,7 @@ import typing as t
 from .._files import list_directory, read_text
 from .._model import ObservedCertificate
 from .._trust import find_untrusted
-from .environment import TLS, is_authority, is_managed
+from .certificate_names import TLS, is_authority, is_managed
 from .owner import Owner
 
 # --- Whether the system user of a server can read files that belong to others ---

@@ -26,9 +26,10 @@ from .._pinned import open_pinned
 from .._table import printable
 from .._trust import is_changeable
 from . import environment as _environment
+from . import etcdctl_wrapper as _etcdctl_wrapper
 from .away import COMMAND as AWAY
 from .away import AwayCommand
-from .environment import TLS, is_authority, managed_files
+from .certificate_names import TLS, is_authority, managed_files
 from .owner import make_public
 from .package_guard import SCRIPTED, PackageGuard
 from .unit import DIGEST, in_container
@@ -157,7 +158,7 @@ class Files:
     config_dir: str
     dry: bool = False
     container: t.Callable[[str], str] | None = None
-    command: _environment.Command | None = None
+    command: _etcdctl_wrapper.Command | None = None
     guard: PackageGuard | None = None
     away: AwayCommand | None = None
 
@@ -249,10 +250,10 @@ class Files:
 
     def write_etcdctl(self, environment: t.Mapping[str, str]) -> bool:
         """Write ``etcdctl.env`` and the command."""
-        changed = self._write(ETCDCTL, _environment.render_environment(environment), 0o644)
+        changed = self._write(ETCDCTL, _etcdctl_wrapper.render_environment(environment), 0o644)
         if self.command is None:
             return changed
-        changed = self._write(COMMAND, _environment.render_command(self.command, environment), 0o755) or changed
+        changed = self._write(COMMAND, _etcdctl_wrapper.render_command(self.command, environment), 0o755) or changed
         return self._link_command(self.command.link) or changed
 
     def _link_command(self, link: str) -> bool:

@@ -17,12 +17,13 @@ from .._errors import DataError, InvalidInput, ServiceError
 from .._model import Keeper, ObservedProcess, RunCommand, fill
 from . import containers as _containers
 from . import process as _process
+from .adoptable import AdoptableService
 from .away import AwayCommand
-from .environment import Command
+from .etcdctl_wrapper import Command
 from .files import ENVIRONMENT, RELEASE, Files
 from .foreign import embedding, foreign_keeper
 from .host_tool import HostTool
-from .keepers import AdoptableService, data_in_containers, keeper_of
+from .keeper_search import data_in_containers, keeper_of
 from .own_url import verifiable_url
 from .owner import Owner
 from .package_guard import PackageGuard
@@ -98,7 +99,8 @@ def service_of(instance: Instance, run: RunCommand) -> Service:
     """
     if instance.deployment != "procfile":
         files, former = Files(instance.config_dir), instance.former_data_dir
-        return AdoptableService(instance.service, run, instance.data_dir, files, former_data_dir=former)
+        systemd = SystemdService(instance.service, run)
+        return AdoptableService(systemd, run, instance.data_dir, files, former_data_dir=former)
     if not instance.procfile_dir:
         raise InvalidInput("The directory of the Procfile is not set.", remedy="Set procfile_dir.")
     from .procfile import ProcfileService  # other deployments need not compile it
@@ -148,7 +150,7 @@ def _guard_of(instance: Instance) -> PackageGuard:
 
 def process_observer(service: Service) -> t.Callable[[int], ObservedProcess | None]:
     """A function that observes a main process of the service; ``None`` if it is 0, as where there is none."""
-    return service.observe if isinstance(service, SystemdService) else _process.observe
+    return service.observe if isinstance(service, AdoptableService) else _process.observe
 
 
 def paths_of(instance: Instance, unit: str) -> t.Callable[[str], str]:
@@ -162,7 +164,7 @@ def places_of_data(
     """The data directory, and that of the WAL if it is separate. ``environment`` is the one in ``etcd.env``, if any."""
     if process is not None and (process.environment or process.executable):
         return _process.data_of(process)
-    if environment is None and isinstance(service, SystemdService):
+    if environment is None and isinstance(service, AdoptableService):
         environment = service.environment()
     environment = environment or {}
     path, wal = environment.get("ETCD_DATA_DIR") or instance.data_dir, environment.get("ETCD_WAL_DIR", "")

@@ -30,7 +30,7 @@ from .._model import RunCommand
 from .._pinned import UnsafeLinkError, path_for_children, pinned_directory
 from .._snapshot.programs import program_path
 from .._trust import find_untrusted, reclaim_directory, require_trusted
-from .environment import is_authority, managed_files
+from .certificate_names import is_authority, managed_files
 from .files import BOOTSTRAP, ENVIRONMENT
 from .lock_file import locked_directory
 from .owner import Owner, make_public

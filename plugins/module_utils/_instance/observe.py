@@ -54,9 +54,9 @@ from . import system as _system
 from .catching_up import failed_to_publish, stuck_term
 from .certificates import Reader, observed_certificates
 from .datadir import damage
-from .environment import variable_of
 from .fence_watcher import has_fencing, observe_watcher
 from .files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
+from .flags import variable_of
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
 from .mounts import is_below, missing_mounts
 from .owner import Owner

@@ -18,6 +18,7 @@ from .._cluster.health import cluster_version
 from .._errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
 from .._instance.environment import redact
 from .._instance.files import PreviousFiles
+from .._instance.process import settings_of
 from .._instance.relocation import Places, origin
 from .._instance.unit import DIGEST
 from .._model import ObservedProcess
@@ -80,6 +81,8 @@ class Handover:
         self._refuse_upgraded(former, process)
         self._refuse_other_listeners(former, process.environment if process is not None else {})
         self._refuse_untrusted(former, process)
+        # A host without PyYAML needs the controller for the former configuration file. Ask before the server stops.
+        settings_of({}, [word.strip("\"'") for word in (former.unit or "").split()], "/")
         if self._check_mode:
             return
         present = context.service.unit()

@@ -16,9 +16,10 @@ from .._client.transport import Connection
 from .._cluster.lock import Lock
 from .._errors import DataError, ServerFailed
 from .._instance import datadir, process
+from .._instance.adoptable import AdoptableService
 from .._instance.containers import Programs
-from .._instance.environment import text_of
 from .._instance.files import note_change
+from .._instance.flags import text_of
 from .._instance.instance import (
     DesiredServer,
     connector,
@@ -30,7 +31,6 @@ from .._instance.instance import (
     service_of,
 )
 from .._instance.keepers import Keepers
-from .._instance.systemd import SystemdService
 from .._model import RunCommand
 from .context import Context, UpdateResult
 from .relay import reachable
@@ -58,7 +58,7 @@ def build_context(
         reachable=reachable,
         listeners=process.listeners,
         keepers=Keepers(service, run),
-        blocking_units=service.blocking_units if isinstance(service, SystemdService) else lambda _unit: (),
+        blocking_units=service.blocking_units if isinstance(service, AdoptableService) else lambda _unit: (),
         programs=Programs(engine_of(instance, run), run),
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )

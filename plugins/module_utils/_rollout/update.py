@@ -22,7 +22,7 @@ from .._errors import ClientError, InvalidInput, QuorumError, Refused
 from .._instance import environment as _environment
 from .._instance import files as _instance
 from .._instance import owner as _owner
-from .._instance.environment import listen_addresses, port_conflicts
+from .._instance.listen_addresses import listen_addresses, port_conflicts
 from .._instance.process import data_of
 from .._instance.unit import conflicting_drop_ins, unit_drift
 from .._model import Change, Keeper, ObservedData, ObservedFiles, ObservedProcess, ObservedService

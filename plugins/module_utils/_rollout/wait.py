@@ -26,7 +26,7 @@ from .._instance.catching_up import (
     stuck_term,
     useful_work,
 )
-from .._instance.environment import flag_changes
+from .._instance.flags import flag_changes
 from .._instance.jobs import queued_text
 from .._instance.server_log import relevant_lines, summary
 from .._model import Change, ObservedProcess, ObservedService, size_text

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._address import certificate_name, ip_of, is_host, is_loopback
-from ...module_utils._instance import environment as _environment
+from ...module_utils._instance import certificate_names as _certificate_names
 from ...module_utils._model import ObservedHost, ValidationError
 from .errors import invalid
 from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
@@ -122,7 +122,7 @@ def environment_of(observed: ObservedHost) -> t.Mapping[str, str]:
 
 def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
     """Whether a server has certificates of the collection."""
-    return _environment.is_managed(environment, spec.config_dir.rstrip("/"))
+    return _certificate_names.is_managed(environment, spec.config_dir.rstrip("/"))
 
 
 def inventory_address(spec: MemberSpec) -> str:

@@ -10,7 +10,9 @@ import typing as t
 
 from ...module_utils._address import host_of, is_loopback, unreachable
 from ...module_utils._instance.contained import volume_of
-from ...module_utils._instance.environment import BOOTSTRAP, listen_addresses, unassigned_addresses, variable_of
+from ...module_utils._instance.environment import BOOTSTRAP
+from ...module_utils._instance.flags import variable_of
+from ...module_utils._instance.listen_addresses import listen_addresses, unassigned_addresses
 from ...module_utils._instance.surroundings import NETWORK, directives, without
 from ...module_utils._model import Change, Desired, Keeper, Member, ObservedHost
 from ...module_utils._version import Version

@@ -12,7 +12,8 @@ import typing as t
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._identity import Identity
 from ...module_utils._instance.environment import changes as environment_changes
-from ...module_utils._instance.environment import flag_changes, listen_addresses
+from ...module_utils._instance.flags import flag_changes
+from ...module_utils._instance.listen_addresses import listen_addresses
 from ...module_utils._instance.unit import unit_changes, unit_drift
 from ...module_utils._model import (
     Change,

@@ -13,7 +13,7 @@ import dataclasses
 import datetime as dt
 import typing as t
 
-from ...module_utils._instance.environment import is_authority
+from ...module_utils._instance.certificate_names import is_authority
 from ...module_utils._model import ObservedCertificate, ObservedHost
 from .._desired.tls import environment_of, is_managed
 from .._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory

@@ -10,7 +10,7 @@ import datetime as dt
 import typing as t
 
 from ...module_utils._address import host_of, ip_of
-from ...module_utils._instance.environment import variable_of
+from ...module_utils._instance.flags import variable_of
 from ...module_utils._model import ObservedCertificate, ObservedHost, ValidationError
 from .._desired.errors import invalid
 from .._desired.member import desired_member

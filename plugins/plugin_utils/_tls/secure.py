@@ -13,7 +13,7 @@ import typing as t
 
 from ...module_utils._duration import duration_text
 from ...module_utils._errors import InvalidInput
-from ...module_utils._instance.environment import is_authority
+from ...module_utils._instance.certificate_names import is_authority
 from ...module_utils._model import ObservedHost
 from .._desired import settings
 from .._desired.tls import TlsChange, environment_of, is_managed

@@ -18,7 +18,8 @@ import typing as t
 
 from ...module_utils._errors import InvalidInput
 from ...module_utils._identity import Identity
-from .._owner import NamedCluster, free_directory, give, is_default, own_directory, owner_of, text_of
+from .._owner import free_directory, give, is_default, own_directory, owner_of, read_directory, text_of
+from .._owner_evidence import NamedCluster, belongs_to_other_inventory
 from . import certificates
 from .directory import CLIENTS, Directory, Trust
 
@@ -74,7 +75,7 @@ def own_authorities(
     note_on = functools.partial(_note, cluster=cluster, restored=restored, open_directory=open_directory)
     known_to_members = [certificate for text in accepted for certificate in certificates.read_certificates(text)]
     owner = owner_of(path) if is_default(path, cluster) else None
-    if directory.is_chosen and not (owner and cluster.is_neighbour(owner, path)):
+    if directory.is_chosen and not (owner and belongs_to_other_inventory(cluster, read_directory(path))):
         if not check_mode:
             give(path, cluster)
         return OwnAuthorities(path, note="" if _trust(open_directory(path)) else note_on(path))
@@ -136,7 +137,7 @@ def _note(
     if _trust(open_directory(path)) is None:
         return _ALL_NEW.format(path=path) if restored else ""
     owner = owner_of(path)
-    if owner is None or cluster.meets(owner):
+    if owner is None or cluster.shares_address(owner):
         return ""
     return _SUCCESSOR.format(owner=owner, free=shlex.quote(free_directory(path)))
 

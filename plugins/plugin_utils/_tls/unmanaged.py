@@ -13,7 +13,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._instance.environment import variable_of
+from ...module_utils._instance.flags import variable_of
 from .._desired.tls import is_managed
 from .._desired.variables import ObservedHosts, Specs, certificate_directory
 from .._planner.refusals import Refusals

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.action.client_certificate import Ac
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _owner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -267,9 +268,7 @@ def test_the_authority_of_the_cluster_in_the_inventory(application: Application,
     for name, address in (("etcd", "10.0.0.1"), ("etcd-2", "10.0.1.1")):
         directory = default.with_name(name)
         Directory(str(directory)).apply(Update("etcd"), NOW)
-        _owner.claim(
-            str(directory), _owner.NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",))
-        )
+        _owner.claim(str(directory), NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",)))
         authorities[address] = (directory / "ca.crt").read_text()
     application.authority = default
     for address, authority in authorities.items():

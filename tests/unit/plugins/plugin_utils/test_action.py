@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import base64
+import itertools
 import types
 import typing as t
 from pathlib import Path
@@ -92,6 +94,29 @@ def make_plugin(plugin_class: t.Any, **options: t.Any) -> t.Any:
     plugin = plugin_class(task, mock.Mock(has_native_async=False), mock.Mock(), None, None, None)
     plugin._execute_module = mock.Mock(return_value={"failed": True, "module_stdout": "", "module_stderr": "Killed"})
     return plugin
+
+
+def asks_to_parse(text: str) -> dict[str, t.Any]:
+    return {"failed": True, "msg": "no PyYAML", "unparsed_config_files": [base64.b64encode(text.encode()).decode()]}
+
+
+def test_a_configuration_file_is_parsed_once_for_all_calls_of_a_task() -> None:
+    plugin = make_plugin(server.ActionModule)
+    plugin._execute_module.side_effect = [asks_to_parse("name: n1"), {"changed": True}, {"changed": False}]
+    assert [plugin.call("server", {"state": "stopped"}, {}) for _call in range(2)] == [
+        {"changed": True},
+        {"changed": False},
+    ]
+    options = [call.args[1]["parsed_config_files"] for call in plugin._execute_module.call_args_list]
+    assert ['{"ETCD_NAME": "n1"}' in option for option in options] == [False, True, True]
+
+
+@pytest.mark.parametrize(("numbers", "calls"), [(itertools.repeat(1), 2), (itertools.count(), 17)])
+def test_a_host_cannot_ask_forever_and_its_file_is_in_no_result(numbers: t.Iterator[int], calls: int) -> None:
+    plugin = make_plugin(server.ActionModule, state="stopped")
+    plugin._execute_module.side_effect = (asks_to_parse(f"name: n{number}") for number in numbers)
+    assert plugin.run(task_vars={}) == {"failed": True, "msg": "no PyYAML"}
+    assert plugin._execute_module.call_count == calls
 
 
 def test_a_module_that_dies_is_not_run_again() -> None:

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance import obser
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import policy as _policy
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import relocation as _relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.adoptable import AdoptableService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
@@ -388,7 +389,8 @@ def test_location_of_data_in_the_unit_of_a_package(tmp_path: Path, instance: Ins
     def run(args: list[str], **kwargs: t.Any) -> tuple[int, str, str]:
         return 0, "Environment=ETCD_NAME=h ETCD_DATA_DIR=/var/lib/etcd/default\n", ""
 
-    service = SystemdService("etcd", run, root=str(tmp_path))
+    systemd = SystemdService("etcd", run, root=str(tmp_path))
+    service = AdoptableService(systemd, run, instance.data_dir, Files(instance.config_dir))
     assert places_of_data(instance, service, None, None) == ("/var/lib/etcd/default", None)
     assert places_of_data(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == ("/written", None)
 
@@ -568,7 +570,7 @@ def test_connect_with_desired_certificates_if_present_ones_are_unusable(
 
 def test_service_of(instance: Instance) -> None:
     assert isinstance(service_of(instance, no_command), ProcfileService)
-    assert isinstance(service_of(dataclasses.replace(instance, deployment="systemd"), no_command), SystemdService)
+    assert isinstance(service_of(dataclasses.replace(instance, deployment="systemd"), no_command), AdoptableService)
     with pytest.raises(InvalidInput, match="Set procfile_dir"):
         service_of(dataclasses.replace(instance, procfile_dir=None), no_command)
 

@@ -18,7 +18,7 @@ from types import MappingProxyType
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.environment import variable_of
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import variable_of
 from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Alarm,
     DataMove,

@@ -20,7 +20,8 @@ from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import NamedCluster, claim, owner_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import claim, owner_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._secured_plan import with_own_authorities, with_own_copies
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates, shared

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._instance.environment import TLS
+from ...module_utils._instance.certificate_names import TLS
 from ...module_utils._model import Desired, Member
 from ...module_utils._table import variable_option
 from .messages import Message, PlanWarning

@@ -8,7 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._instance.environment import listen_addresses, port_conflicts, settings_with, unassigned_addresses
+from ...module_utils._instance.listen_addresses import (
+    listen_addresses,
+    port_conflicts,
+    settings_with,
+    unassigned_addresses,
+)
 from ...module_utils._instance.unit import conflicting_drop_ins
 from ...module_utils._model import Desired, ObservedHost, Space, size_text
 from .adoption import separate_config_dir

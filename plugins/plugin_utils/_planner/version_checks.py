@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._instance.environment import listen_addresses, unassigned_addresses
+from ...module_utils._instance.listen_addresses import listen_addresses, unassigned_addresses
 from ...module_utils._model import Desired, ObservedData, ObservedHost
 from ...module_utils._version import Version
 from .messages import Message, PlanNote, PlanWarning

@@ -26,7 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._archive.stored import
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.dnsmasq import refuse_lost_members
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.datadir import mark_restored
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, prune, restored
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.restore_note import restored
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, prune
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing

@@ -21,10 +21,10 @@ from .._archive.growth import FORMER_API, is_whole_raft_snapshot
 from .._database.bolt import Database
 from .._errors import DataError
 from .._files import changing, names_in, remove_whole, sync, write_whole
+from .._instance.restore_note import RESTORED, restored
 from .._log_record import Fields, fields, message, number
 from .._model import ObservedData
 from .._pinned import open_pinned, pinned_directory, read_pinned
-from .._snapshot.files import RESTORED, restored
 from .fence_record import read_record
 from .owner import refuse_foreign_link
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after

@@ -18,10 +18,10 @@ import re
 
 from .._cluster.lineage import CLUSTER_ID
 from .._files import write_whole
+from .._instance.restore_note import restored
 from .._model import FenceRecord, decode, encode
 from .._owner_files import read_file
 from .._pinned import pinned_directory
-from .._snapshot.files import restored
 
 FILE_NAME = "fencing.json"
 _MAX_FILE_BYTES = 1 << 20

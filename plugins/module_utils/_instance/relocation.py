@@ -31,9 +31,9 @@ from .._files import (
     unlinked,
     write_whole,
 )
+from .._instance.restore_note import RESTORED
 from .._model import DataMove, decode, encode, size_text
 from .._pinned import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
-from .._snapshot.files import RESTORED
 from .datadir import is_held, move_aside
 from .fence_record import FILE_NAME as FENCE_RECORD
 from .files import ADOPTED, PREVIOUS, Files

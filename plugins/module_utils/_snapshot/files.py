@@ -19,11 +19,8 @@ from .._files import list_directory, move_whole, remove_file, write_whole
 from .._owner_files import open_file, read_file
 
 PARTIAL = ".partial-"
-RESTORED = "restored"  # a file in restored data
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
 _BLOCK = 1 << 20
-_MAX_RESTORED_BYTES = 1 << 20
-_ID = re.compile(r"\w+", re.ASCII)
 _RESERVE = 128 << 20  # bytes; a member on the same disk allocates two files of its log in advance
 DAMAGED = "{} is damaged: its checksum does not match. Use another snapshot."
 
@@ -136,34 +133,6 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
         for file in (path, f"{path}.json"):
             remove_file(file)  # another process has removed it
     return old
-
-
-class Restored(t.NamedTuple):
-    """What restored data tells of itself. Released versions have only noted the time, in seconds since the epoch.
-
-    ``former_ids`` are the IDs that the cluster had before, and ``end`` is the last entry that it has of the former log,
-    by term and index. ``members`` are those that it had, by name, with a peer URL of each.
-    """
-
-    time: int = 0
-    former_ids: tuple[str, ...] = ()
-    end: t.Sequence[int] = (0, 0)
-    members: t.Mapping[str, str] = {}
-
-
-def restored(data_dir: str) -> Restored:
-    """Read the note in a data directory. It is empty if the data was not restored, or if the note is not valid.
-
-    The service user can write the note, and its IDs become part of file names and of restic's tags.
-    """
-    with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
-        moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_RESTORED_BYTES).decode().splitlines()
-        more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
-        note = Restored(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
-        has_end = [type(number) for number in note.end] == [int, int]
-        if has_end and isinstance(note.members, dict) and all(isinstance(url, str) for url in note.members.values()):
-            return note
-    return Restored()
 
 
 def least_kept(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:

@@ -22,8 +22,9 @@ import time
 import typing as t
 
 from .._files import verify_free
+from .._instance.restore_note import restored
 from .directory import locked, make_directory, service_user_of
-from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, restored, space_for, verify
+from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, space_for, verify
 from .programs import Programs
 from .server import Hash, serving
 from .unprivileged import scratch_directory

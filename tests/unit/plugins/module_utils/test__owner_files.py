@@ -16,12 +16,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._archive import growth
 from ansible_collections.quorum.etcd.plugins.module_utils._archive.pieces import Content, Piece, write_piece
 from ansible_collections.quorum.etcd.plugins.module_utils._database.bolt import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.restore_note import Restored, restored
 from ansible_collections.quorum.etcd.plugins.module_utils._owner_files import (
     UnsafePathError,
     read_file,
     require_plain_tree,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Restored, SnapshotError, restored
+from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import remove_metrics, write_gauges
 
 USER = 4711

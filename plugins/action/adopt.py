@@ -16,11 +16,10 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ..module_utils._argspec import difference
-from ..module_utils._files import read_text
-from ..module_utils._model import ObservedHost, decode
-from ..module_utils._table import variable_option
-from ..plugin_utils._action import Action, Result
+from ..module_utils._core.model import ObservedHost, decode
+from ..module_utils._core.text import variable_option
+from ..module_utils._machine.files import read_text
+from ..module_utils._module_support.argspec import difference
 from ..plugin_utils._adoption.clusters import find_clusters, why_left_out
 from ..plugin_utils._adoption.inventory import (
     GROUP,
@@ -31,11 +30,18 @@ from ..plugin_utils._adoption.inventory import (
     inventory_text,
     named_after_members,
 )
-from ..plugin_utils._compat import ansible_setting, command_line_option, inventory_variables, is_vaulted, raw_variables
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import (
+    ansible_setting,
+    command_line_option,
+    inventory_variables,
+    is_vaulted,
+    raw_variables,
+)
+from ..plugin_utils._ansible.hosts import OBSERVED
+from ..plugin_utils._ansible.output import show
 from ..plugin_utils._desired.parse import to_text
 from ..plugin_utils._desired.variables import CONNECT_OPTIONS
-from ..plugin_utils._hosts import OBSERVED
-from ..plugin_utils._output import show
 from ..plugin_utils._planner.refusals import Refusals
 
 NAME = "inventory.yml"

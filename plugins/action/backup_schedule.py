@@ -9,12 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..module_utils._backup.module_binaries import etcdctl_variables
 from ..module_utils._client.transport import Connection
-from ..module_utils._errors import InvalidInput
-from ..module_utils._model import ValidationError
-from ..module_utils._programs import etcdctl_variables
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.model import ValidationError
 from ..modules.backup_schedule import argument_spec
-from ..plugin_utils._action import Action, Result
+from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._desired import backup
 from ..plugin_utils._desired.validate_host import check_directory, check_line, check_service
 

@@ -12,14 +12,14 @@ import typing as t
 
 from ansible.module_utils.common.yaml import yaml_load
 
-from ..module_utils._address import certificate_name, is_host
-from ..module_utils._argspec import difference
-from ..module_utils._errors import InvalidInput
+from ..module_utils._core.address import certificate_name, is_host
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._module_support.argspec import difference
 from ..modules.client_certificate import DOCUMENTATION
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._owner import directory_of_play
-from ..plugin_utils._tls import certificates
-from ..plugin_utils._tls.directory import CLIENTS, directory_of
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._controller_state.ownership import directory_of_play
+from ..plugin_utils._controller_state.tls import certificates
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, directory_of
 
 if t.TYPE_CHECKING:
     from cryptography import x509

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._compat import raw_variables
-from ..plugin_utils._history.reader import readers_of
-from ..plugin_utils._history.table import text_of, with_times
-from ..plugin_utils._output import command, show
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import raw_variables
+from ..plugin_utils._ansible.output import command, show
+from ..plugin_utils._reports.history.reader import readers_of
+from ..plugin_utils._reports.history.table import text_of, with_times
 
 
 class ActionModule(Action):

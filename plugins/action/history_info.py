@@ -10,12 +10,12 @@ import time
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils._duration import moment_before
-from ..module_utils._errors import InvalidInput
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._compat import hide_connection_output, hide_result
-from ..plugin_utils._history.table import text_of
-from ..plugin_utils._output import command
+from ..module_utils._core.duration import moment_before
+from ..module_utils._core.errors import InvalidInput
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import hide_connection_output, hide_result
+from ..plugin_utils._ansible.output import command
+from ..plugin_utils._reports.history.table import text_of
 
 _TIMES = ("since", "until")
 

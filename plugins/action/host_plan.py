@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._hosts import rescued_failure
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.hosts import rescued_failure
 
 
 class ActionModule(Action):

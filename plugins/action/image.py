@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._transfer import CopyingAction
+from ..plugin_utils._ansible.transfer import CopyingAction
 
 
 class ActionModule(CopyingAction):

@@ -10,19 +10,19 @@ import re
 import socket
 import typing as t
 
-from ..module_utils._errors import InvalidInput
-from ..module_utils._model import ObservedHost, decode
-from ..plugin_utils._action import Result
-from ..plugin_utils._arguments import VERSION, ValidatingAction
-from ..plugin_utils._compat import as_data, read_pipelining
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.model import ObservedHost, decode
+from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.arguments import VERSION, ValidatingAction
+from ..plugin_utils._ansible.compat import as_data, read_pipelining
+from ..plugin_utils._ansible.hosts import OBSERVED
+from ..plugin_utils._ansible.task_variables import TaskVariables, spec_of
 from ..plugin_utils._desired.backup import digest, schedule, timer_environment, timer_options
 from ..plugin_utils._desired.member import kept_version, unset_address
 from ..plugin_utils._desired.parse import variables_of_fields
 from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
-from ..plugin_utils._hosts import OBSERVED
-from ..plugin_utils._restore_source import moment_to_restore
-from ..plugin_utils._task_variables import TaskVariables, spec_of
+from ..plugin_utils._pipeline.restore_source import moment_to_restore
 
 # The other options are the module's.
 _OWN = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import ModuleAction
+from ..plugin_utils._ansible.action import ModuleAction
 
 
 class ActionModule(ModuleAction):

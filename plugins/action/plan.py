@@ -11,20 +11,20 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ..module_utils._errors import QuorumError, Refused
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._cluster_plan import Run, plan_cluster
-from ..plugin_utils._clusters import errors_between
-from ..plugin_utils._compat import as_data, raw_variables
+from ..module_utils._core.errors import QuorumError, Refused
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import as_data, raw_variables
+from ..plugin_utils._ansible.hosts import OBSERVED, PlayHost, play_hosts
+from ..plugin_utils._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, keep_out
+from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.task_variables import refuse_free, spec_of, variables_in
+from ..plugin_utils._controller_state.tls.directory import Directory, directory_of
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._desired.settings_table import NEWEST
-from ..plugin_utils._host_plan import tasks_of
-from ..plugin_utils._hosts import OBSERVED, PlayHost, play_hosts
-from ..plugin_utils._inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, keep_out
-from ..plugin_utils._output import show
+from ..plugin_utils._pipeline.gather_clusters import errors_between
+from ..plugin_utils._pipeline.plan_cluster import Run, plan_cluster
+from ..plugin_utils._pipeline.split_by_host import tasks_of
 from ..plugin_utils._planner.refusals import refusal_headline
-from ..plugin_utils._task_variables import refuse_free, spec_of, variables_in
-from ..plugin_utils._tls.directory import Directory, directory_of
 
 _TAKE_PART = {"tasks": "take_part"}
 

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._instance.away import name_of
-from ..module_utils._instance.reboot import MACHINE, boot_id, pid_namespace
-from ..module_utils._model import ObservedHost, encode
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._clusters import read_spec
-from ..plugin_utils._compat import raw_variables
+from ..module_utils._core.model import ObservedHost, encode
+from ..module_utils._deployment.host_tool.launcher import name_of
+from ..module_utils._machine.reboot import MACHINE, boot_id, pid_namespace
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import raw_variables
+from ..plugin_utils._ansible.hosts import PlayHost, play_hosts
+from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.task_variables import refuse_free, variables_in
 from ..plugin_utils._desired.errors import fatal
-from ..plugin_utils._hosts import PlayHost, play_hosts
-from ..plugin_utils._output import show
+from ..plugin_utils._pipeline.gather_clusters import read_spec
 from ..plugin_utils._planner.reboots import ALL, Group, Place, Reboots, plan_reboots
-from ..plugin_utils._task_variables import refuse_free, variables_in
 
 
 class ActionModule(Action):

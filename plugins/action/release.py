@@ -9,12 +9,12 @@ from __future__ import annotations
 import json
 import os
 
-from ..module_utils._files import read_text
-from ..module_utils._url_passwords import without_password
-from ..module_utils._version import Version
-from ..plugin_utils._action import Result
+from ..module_utils._core.url_passwords import without_password
+from ..module_utils._core.version import Version
+from ..module_utils._machine.files import read_text
+from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.transfer import CopyingAction
 from ..plugin_utils._desired.parse import TYPES, to_dict
-from ..plugin_utils._transfer import CopyingAction
 
 _WITH_URLS = ("sources", "passwords_from")
 _CHECKSUMS = os.path.join(os.path.dirname(os.path.dirname(__file__)), "plugin_utils", "_checksums.json")

@@ -16,12 +16,12 @@ import urllib.parse
 
 from ansible.module_utils.urls import open_url
 
-from ..module_utils._duration import epoch_of
-from ..module_utils._files import changing
-from ..plugin_utils._action import Action, Result
+from ..module_utils._core.duration import epoch_of
+from ..module_utils._machine.files import changing
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.output import show
 from ..plugin_utils._desired.errors import fatal
-from ..plugin_utils._output import show
-from ..plugin_utils._remedies.decide import (
+from ..plugin_utils._reports.remedies.decide import (
     Attempt,
     Remedy,
     failure,
@@ -31,7 +31,7 @@ from ..plugin_utils._remedies.decide import (
     objection,
     remedies,
 )
-from ..plugin_utils._remedies.inventory import Inventory
+from ..plugin_utils._reports.remedies.inventory import Inventory
 
 # It is sent again with each notification. It ends when a playbook has helped, or soon after the last notification.
 NOTICE_LIFE = dt.timedelta(hours=1)

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import Action, Result, with_epoch
+from ..plugin_utils._ansible.action import Action, Result, with_epoch
 
 
 class ActionModule(Action):

@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._output import show
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.output import show
 
 
 class ActionModule(Action):

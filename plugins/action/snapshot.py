@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import os
 
-from ..plugin_utils._action import Result, with_epoch
-from ..plugin_utils._transfer import TransferringAction
+from ..plugin_utils._ansible.action import Result, with_epoch
+from ..plugin_utils._ansible.transfer import TransferringAction
 
 
 class ActionModule(TransferringAction):

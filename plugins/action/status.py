@@ -10,14 +10,14 @@ import os
 import time
 import typing as t
 
-from ..module_utils._model import encode
-from ..plugin_utils._action import Action, Result
-from ..plugin_utils._hosts import PlayHost, VariablesOf, play_hosts
-from ..plugin_utils._inventory_dir import inventory_sources, keep_out
-from ..plugin_utils._output import show
-from ..plugin_utils._status.status import ClusterStatus, cluster_status
-from ..plugin_utils._status.table import table
-from ..plugin_utils._task_variables import variables_in
+from ..module_utils._core.model import encode
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.hosts import PlayHost, VariablesOf, play_hosts
+from ..plugin_utils._ansible.inventory_dir import inventory_sources, keep_out
+from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.task_variables import variables_in
+from ..plugin_utils._reports.status.status import ClusterStatus, cluster_status
+from ..plugin_utils._reports.status.table import table
 
 
 class ActionModule(Action):

@@ -10,18 +10,18 @@ import datetime as dt
 import os
 import typing as t
 
-from ..module_utils._errors import QuorumError
-from ..module_utils._model import decode
-from ..plugin_utils._action import Result
-from ..plugin_utils._compat import raw_variables
-from ..plugin_utils._hosts import OBSERVED, rescued_failure
-from ..plugin_utils._output import show
+from ..module_utils._core.errors import QuorumError
+from ..module_utils._core.model import decode
+from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.compat import raw_variables
+from ..plugin_utils._ansible.hosts import OBSERVED, rescued_failure
+from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.transfer import TransferringAction
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, PEERS, directory_of
+from ..plugin_utils._controller_state.tls.secure import sign_for
+from ..plugin_utils._pipeline.module_calls import Calls, Sign, Timing, outcome, setback, take_turn
 from ..plugin_utils._planner.plan import CERTIFY, HostPlan, Step
 from ..plugin_utils._planner.refusals import Refusals
-from ..plugin_utils._tls.directory import CLIENTS, PEERS, directory_of
-from ..plugin_utils._tls.secure import sign_for
-from ..plugin_utils._transfer import TransferringAction
-from ..plugin_utils._turn import Calls, Sign, Timing, outcome, setback, take_turn
 
 _WITHOUT_LOGIN = ("certificate_files", "proxy")  # all other modules talk to etcd
 _REGISTERED = "__etcd_result"  # the variable in which the role registers the result of a turn

@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._action import Action, Result
+from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._desired.users import list_users
 
 _CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")

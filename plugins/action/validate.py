@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..plugin_utils._action import Result
-from ..plugin_utils._arguments import ValidatingAction
-from ..plugin_utils._compat import enclosing_includes
+from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.arguments import ValidatingAction
+from ..plugin_utils._ansible.compat import enclosing_includes
 
 
 class ActionModule(ValidatingAction):

@@ -40,8 +40,8 @@ import typing as t
 
 from ansible.plugins.callback import CallbackBase
 
-from ..module_utils._files import remove_file, write_whole
-from ..plugin_utils._compat import command_line_option, read_task_outcome
+from ..module_utils._machine.files import remove_file, write_whole
+from ..plugin_utils._ansible.compat import command_line_option, read_task_outcome
 
 _MODE = 0o644
 

@@ -65,9 +65,9 @@ def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, 
     :raises FilterFailed: variables are not valid.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
-    from ..module_utils._errors import InvalidInput
-    from ..plugin_utils._compat import FilterFailed, as_data
-    from ..plugin_utils._dns_records import domains
+    from ..module_utils._core.errors import InvalidInput
+    from ..plugin_utils._ansible.compat import FilterFailed, as_data
+    from ..plugin_utils._desired.dns_records import domains
 
     try:
         entries: list[dict[str, t.Any]] = as_data(domains([(str(host), hostvars[host]) for host in hosts]))

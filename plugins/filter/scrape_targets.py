@@ -61,9 +61,9 @@ def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[st
     :raises FilterFailed: variables are not valid.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
-    from ..module_utils._errors import InvalidInput
-    from ..plugin_utils._compat import FilterFailed, as_data
-    from ..plugin_utils._targets import targets
+    from ..module_utils._core.errors import InvalidInput
+    from ..plugin_utils._ansible.compat import FilterFailed, as_data
+    from ..plugin_utils._desired.scrape_targets import targets
 
     try:
         entries: list[dict[str, t.Any]] = as_data(targets([(str(host), hostvars[host]) for host in hosts]))

@@ -56,7 +56,7 @@ def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its opt
     :raises FilterFailed: the value cannot be converted. The message does not contain it, as it may be vaulted.
     """
     # Imported late: Ansible turns an error at import, such as that for an old ansible-core, into a missing filter.
-    from ..plugin_utils._compat import FilterFailed
+    from ..plugin_utils._ansible.compat import FilterFailed
     from ..plugin_utils._desired.parse import TYPES
 
     if type not in TYPES:

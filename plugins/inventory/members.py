@@ -76,9 +76,9 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 from ..module_utils._client.cluster import on_any
 from ..module_utils._client.keys import connected
 from ..module_utils._client.transport import Connection
-from ..module_utils._errors import QuorumError
-from ..plugin_utils._compat import as_data
-from ..plugin_utils._inventory_dir import existing
+from ..module_utils._core.errors import QuorumError
+from ..plugin_utils._ansible.compat import as_data
+from ..plugin_utils._ansible.inventory_dir import existing
 
 _FILES = ("ca_path", "client_cert", "client_key")
 _CONNECTION = (*_FILES, "user", "password")

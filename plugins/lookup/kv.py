@@ -109,10 +109,10 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils._argspec import connection_of
 from ..module_utils._client.keys import connected, read_keys
-from ..module_utils._errors import QuorumError
-from ..plugin_utils._compat import LookupFailed, flatten_terms
+from ..module_utils._core.errors import QuorumError
+from ..module_utils._module_support.argspec import connection_of
+from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
 
 
 class LookupModule(LookupBase):

@@ -45,7 +45,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._compat import LookupFailed, command_line_option, flatten_terms
+from ..plugin_utils._ansible.compat import LookupFailed, command_line_option, flatten_terms
 
 _NO_RUN = ("syntax", "listhosts", "listtasks", "listtags")
 _DEFAULT = "/etc/ansible/hosts"

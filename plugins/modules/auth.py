@@ -135,11 +135,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
 from ..module_utils._client.auto import check_certificate
-from ..module_utils._errors import InvalidInput
-from ..module_utils._users.accounts import Accounts, accounts_of
-from ..module_utils._users.changes import ACCESS, ROOT, User, parse_permissions, show_permissions
+from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.changes import ACCESS, ROOT, User, parse_permissions, show_permissions
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 Shown = t.Dict[str, t.Any]
 

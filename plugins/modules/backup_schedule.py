@@ -168,12 +168,12 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, run_module
-from ..module_utils._files import changing
-from ..module_utils._instance.host_tool import DEFAULT_DIRECTORY, HostTool
-from ..module_utils._instance.repository_check import find_repository_problem
-from ..module_utils._instance.schedule import Schedule, shown
-from ..module_utils._snapshot.programs import require_trusted_binary
+from ..module_utils._backup.repository_check import find_repository_problem
+from ..module_utils._backup.schedule import Schedule, shown
+from ..module_utils._backup.snapshot.binaries import require_trusted_binary
+from ..module_utils._deployment.host_tool.installer import DEFAULT_DIRECTORY, HostTool
+from ..module_utils._machine.files import changing
+from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def argument_spec() -> dict[str, dict[str, t.Any]]:

@@ -129,12 +129,12 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, run_module
-from ..module_utils._errors import InvalidInput
-from ..module_utils._instance.key_directory import KeyDirectory
-from ..module_utils._instance.owner import Owner
-from ..module_utils._instance.schedule import report_certificates
-from ..module_utils._trust import find_untrusted
+from ..module_utils._backup.schedule import report_certificates
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._instance.tls.key_directory import KeyDirectory
+from ..module_utils._machine.service_user import Owner
+from ..module_utils._machine.trust import find_untrusted
+from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def validate_files(params: t.Mapping[str, t.Any]) -> None:

@@ -264,12 +264,12 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 from ..module_utils._client.cluster import ObservedCluster, cluster_client_of, require_endpoints
 from ..module_utils._cluster.health import ClusterHealth, health_of
-from ..module_utils._errors import QuorumError
-from ..module_utils._model import ObservedEndpoint
-from ..module_utils._waiting import look_until
+from ..module_utils._core.errors import QuorumError
+from ..module_utils._core.model import ObservedEndpoint
+from ..module_utils._machine.waiting import look_until
+from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
 CHECK_TIMEOUT = 1.5
 PAUSE = 0.25

@@ -114,13 +114,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 from ..module_utils._client.client import connect
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._cluster.lock import Lock
-from ..module_utils._errors import InvalidInput
-from ..module_utils._instance.files import note_change
-from ..module_utils._model import fill
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.model import fill
+from ..module_utils._deployment.files import note_change
+from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 from ..module_utils._rollout.context import ClusterAccess
 from ..module_utils._rollout.defragment import DefragmentRequest, defragment
 from ..module_utils._rollout.relay import reachable

@@ -192,10 +192,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
 from ..module_utils._client.transport import Connection
 from ..module_utils._discovery.protocols import PROTOCOLS, environment, registry_at
 from ..module_utils._discovery.registry import ObservedToken, TokenRegistry, make, remove
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 Result = t.Dict[str, t.Any]
 

@@ -127,9 +127,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
 from ..module_utils._discovery.protocols import PROTOCOLS, registry_at
 from ..module_utils._discovery.registry import facts, observe
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

@@ -181,14 +181,14 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, difference, run_module
-from ..module_utils._dns.dedicated import Dedicated
-from ..module_utils._dns.dnsmasq import Dnsmasq
-from ..module_utils._dns.hosts_file import write_block
-from ..module_utils._dns.resolv_conf import PATH, resolv_conf_of
-from ..module_utils._dns.resolver import use_dnspython
-from ..module_utils._instance import firewall
-from ..module_utils._instance.stateless import Outcome, World
+from ..module_utils._deployment.stateless import Outcome, World
+from ..module_utils._discovery.dns.dedicated import Dedicated
+from ..module_utils._discovery.dns.dnsmasq import Dnsmasq
+from ..module_utils._discovery.dns.hosts_file import write_block
+from ..module_utils._discovery.dns.resolv_conf import PATH, resolv_conf_of
+from ..module_utils._discovery.dns.resolver import use_dnspython
+from ..module_utils._machine import firewall
+from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
 
 
 class ContentChange(t.NamedTuple):

@@ -304,24 +304,24 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._archive.candidates import Candidate, clusters_text
-from ..module_utils._archive.own_backups import OwnBackups
-from ..module_utils._archive.pieces import Chain
-from ..module_utils._archive.stored import Kept, kept_of
-from ..module_utils._argspec import ArgumentSpec, backups_spec, run_module
-from ..module_utils._duration import moment_before
-from ..module_utils._errors import InvalidInput, Refused
-from ..module_utils._history.parts import Part, extent, missing, parts_of, seen_at
-from ..module_utils._history.read import Reader, Wanted
-from ..module_utils._history.requests import COMPACTIONS, KEYS, KINDS
-from ..module_utils._identity import Identity, known_ids
-from ..module_utils._instance.datadir import observe
-from ..module_utils._instance.schedule import Schedule
-from ..module_utils._model import RunCommand
-from ..module_utils._moment import able_to_read
-from ..module_utils._snapshot.directory import locked, make_directory
-from ..module_utils._snapshot.files import PARTIAL, SnapshotError
-from ..module_utils._snapshot.programs import Programs, programs_of, variables_in
+from ..module_utils._backup.history.parts import Part, extent, missing, parts_of, seen_at
+from ..module_utils._backup.history.read import Reader, Wanted
+from ..module_utils._backup.history.requests import COMPACTIONS, KEYS, KINDS
+from ..module_utils._backup.point_in_time import able_to_read
+from ..module_utils._backup.schedule import Schedule
+from ..module_utils._backup.snapshot.binaries import Programs, programs_of, variables_in
+from ..module_utils._backup.snapshot.directory import locked, make_directory
+from ..module_utils._backup.snapshot.files import PARTIAL, SnapshotError
+from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
+from ..module_utils._backup.wal_archive.own_backups import OwnBackups
+from ..module_utils._backup.wal_archive.pieces import Chain
+from ..module_utils._backup.wal_archive.stored import Kept, kept_of
+from ..module_utils._core.duration import moment_before
+from ..module_utils._core.errors import InvalidInput, Refused
+from ..module_utils._core.identity import Identity, known_ids
+from ..module_utils._core.model import RunCommand
+from ..module_utils._data_directory.datadir import observe
+from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, run_module
 
 _NICE = 10
 

@@ -164,11 +164,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, difference, run_module
-from ..module_utils._background import OPTIONS, in_background
-from ..module_utils._install.download import UrlFetcher
-from ..module_utils._install.image import DesiredImage, InstallResult, desired_image, ensure
-from ..module_utils._instance.containers import ENGINES, Engine
+from ..module_utils._deployment.containers import ENGINES, Engine
+from ..module_utils._deployment.releases.download import UrlFetcher
+from ..module_utils._deployment.releases.image import DesiredImage, InstallResult, desired_image, ensure
+from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.background import OPTIONS, in_background
 
 _ANSWER = 10.0  # seconds to wait for a registry's response in check mode
 

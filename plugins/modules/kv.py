@@ -159,12 +159,12 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
 from ..module_utils._client.client import Client, KeyPage, KeyValue, Write
 from ..module_utils._client.cluster import on_any
 from ..module_utils._client.key_range import KeyRange, from_base64, is_stored_as, to_bytes
 from ..module_utils._client.keys import connected
-from ..module_utils._errors import InvalidInput, Unavailable
+from ..module_utils._core.errors import InvalidInput, Unavailable
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 ATTEMPTS = 5
 AT_ONCE = 10_000  # keys to delete, and to return

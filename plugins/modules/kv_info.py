@@ -89,9 +89,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
 from ..module_utils._client.keys import FORMATS, connected, read_keys
-from ..module_utils._errors import InvalidInput
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

@@ -112,10 +112,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 from ..module_utils._client.cluster import ClusterClient, cluster_client_of, require_endpoints
 from ..module_utils._cluster.health import MemberHealth, health_of, successor
-from ..module_utils._errors import ClientError, Refused, Rejected, Unavailable, Unreachable
+from ..module_utils._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
+from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
 PAUSE = 0.1
 

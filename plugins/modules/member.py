@@ -187,14 +187,14 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 from ..module_utils._client.cluster import cluster_client_of, require_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._cluster.member import reconcile
 from ..module_utils._cluster.member_step import desired_of
 from ..module_utils._cluster.quorum import joined_cluster
-from ..module_utils._instance.files import note_change
-from ..module_utils._model import Member, encode
+from ..module_utils._core.model import Member, encode
+from ..module_utils._deployment.files import note_change
+from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
 
 def argument_spec() -> ArgumentSpec:

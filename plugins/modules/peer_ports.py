@@ -93,14 +93,14 @@ from urllib.parse import urlsplit
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._address import http_parts
-from ..module_utils._argspec import ArgumentSpec, check_timeout, run_module
-from ..module_utils._errors import InvalidInput, Refused
-from ..module_utils._finding import LOG_WRITE, finding, longest_write, slow_writes, waiting_share
-from ..module_utils._instance.disk_latency import time_writes
+from ..module_utils._core.address import http_parts
+from ..module_utils._core.errors import InvalidInput, Refused
+from ..module_utils._core.finding import LOG_WRITE, finding, longest_write, slow_writes, waiting_share
+from ..module_utils._core.text import printable
+from ..module_utils._machine.disk_latency import time_writes
+from ..module_utils._machine.progress import processor_times
+from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, run_module
 from ..module_utils._rollout.relay import PEER_PORT, blocked
-from ..module_utils._snapshot.progress import processor_times
-from ..module_utils._table import printable
 
 
 def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:

@@ -104,10 +104,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, difference, run_module
-from ..module_utils._instance.stateless import World, remove
-from ..module_utils._instance.systemd import SystemdService
-from ..module_utils._proxy import run
+from ..module_utils._deployment.proxy import run
+from ..module_utils._deployment.stateless import World, remove
+from ..module_utils._deployment.systemd import SystemdService
+from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

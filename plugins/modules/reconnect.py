@@ -85,12 +85,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, instance_spec, run_module
+from ..module_utils._backup.restore import programs_of_release
+from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._client.client import Client
 from ..module_utils._client.transport import local_url
-from ..module_utils._errors import ClientError
-from ..module_utils._instance.config_file_exchange import with_controller_parser
-from ..module_utils._instance.files import Files
+from ..module_utils._core.errors import ClientError
+from ..module_utils._deployment.files import Files
+from ..module_utils._deployment.service import Service
 from ..module_utils._instance.instance import (
     DesiredServer,
     Instance,
@@ -102,10 +103,16 @@ from ..module_utils._instance.instance import (
     service_of,
     stop,
 )
-from ..module_utils._instance.service import Service
-from ..module_utils._restore import programs_of_release
+from ..module_utils._machine.config_file_exchange import with_controller_parser
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_of,
+    connection_spec,
+    instance_spec,
+    run_module,
+)
 from ..module_utils._rollout.reconnect import reconnect
-from ..module_utils._snapshot.directory import LOCK_TIMEOUT_SECONDS
 
 
 def argument_spec() -> ArgumentSpec:

@@ -212,15 +212,15 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, difference, run_module
-from ..module_utils._background import OPTIONS, in_background
-from ..module_utils._compat import mask
-from ..module_utils._install.desired import UPSTREAM, DesiredRelease, desired_release, passwords, programs
-from ..module_utils._install.download import UrlFetcher
-from ..module_utils._install.go_build import GoBuilder
-from ..module_utils._install.release import InstallResult, Release, ensure, how_far
-from ..module_utils._install.sources import NOT_CACHED
-from ..module_utils._url_passwords import with_password
+from ..module_utils._core.url_passwords import with_password
+from ..module_utils._deployment.releases.desired import UPSTREAM, DesiredRelease, desired_release, passwords, programs
+from ..module_utils._deployment.releases.download import UrlFetcher
+from ..module_utils._deployment.releases.go_build import GoBuilder
+from ..module_utils._deployment.releases.release import InstallResult, Release, ensure, how_far
+from ..module_utils._deployment.releases.sources import NOT_CACHED
+from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.background import OPTIONS, in_background
+from ..module_utils._module_support.compat import mask
 
 
 def argument_spec() -> ArgumentSpec:

@@ -126,10 +126,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, difference, run_module
-from ..module_utils._dns.resolv_conf import PATH, resolv_conf_of
-from ..module_utils._dns.resolv_conf_text import parse
-from ..module_utils._dns.resolver import use_dnspython
+from ..module_utils._discovery.dns.resolv_conf import PATH, resolv_conf_of
+from ..module_utils._discovery.dns.resolv_conf_text import parse
+from ..module_utils._discovery.dns.resolver import use_dnspython
+from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

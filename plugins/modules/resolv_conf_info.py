@@ -86,8 +86,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, run_module
-from ..module_utils._dns.resolv_conf import resolv_conf_of
+from ..module_utils._discovery.dns.resolv_conf import resolv_conf_of
+from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

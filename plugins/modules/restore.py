@@ -217,33 +217,39 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils import _restore
-from ..module_utils._archive.candidates import Candidate, clusters_text
-from ..module_utils._archive.own_backups import Compared, OwnBackups
-from ..module_utils._archive.stored import Kept, kept_of
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, instance_spec, run_module
+from ..module_utils._backup import restore
+from ..module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ..module_utils._backup.schedule import Schedule
+from ..module_utils._backup.snapshot.binaries import Programs, programs_of
+from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
+from ..module_utils._backup.snapshot.files import RepositoryMissing, Snapshot, SnapshotError
+from ..module_utils._backup.snapshot.order import CLOCK_SKEW_SECONDS, is_in_future
+from ..module_utils._backup.snapshot.unprivileged import Ids, find_owner
+from ..module_utils._backup.snapshot.verification import Cluster
+from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
+from ..module_utils._backup.wal_archive.own_backups import Compared, OwnBackups
+from ..module_utils._backup.wal_archive.stored import Kept, kept_of
 from ..module_utils._client.keys import connected
-from ..module_utils._duration import moment_text, utc_text
-from ..module_utils._errors import InvalidInput, PermissionDenied, Refused, Unauthenticated
-from ..module_utils._files import remove_file
-from ..module_utils._identity import Identity
-from ..module_utils._instance import datadir
-from ..module_utils._instance.config_file_exchange import with_controller_parser
-from ..module_utils._instance.files import Files
+from ..module_utils._core.duration import moment_text, utc_text
+from ..module_utils._core.errors import InvalidInput, PermissionDenied, Refused, Unauthenticated
+from ..module_utils._core.identity import Identity
+from ..module_utils._core.model import Space, fill
+from ..module_utils._core.text import variable_option
+from ..module_utils._data_directory import datadir
+from ..module_utils._deployment.files import Files
 from ..module_utils._instance.instance import instance_of, owner_of, service_of, stop
-from ..module_utils._instance.owner import Owner
-from ..module_utils._instance.schedule import Schedule
-from ..module_utils._model import Space, fill
-from ..module_utils._moment import snapshot_of_moment, stored_moment
-from ..module_utils._owner_files import read_file
+from ..module_utils._machine.config_file_exchange import with_controller_parser
+from ..module_utils._machine.files import remove_file
+from ..module_utils._machine.owner_files import read_file
+from ..module_utils._machine.service_user import Owner
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    connection_of,
+    connection_spec,
+    instance_spec,
+    run_module,
+)
 from ..module_utils._rollout.relay import reachable
-from ..module_utils._snapshot.directory import LOCK_TIMEOUT_SECONDS
-from ..module_utils._snapshot.files import RepositoryMissing, Snapshot, SnapshotError
-from ..module_utils._snapshot.order import CLOCK_SKEW_SECONDS, is_in_future
-from ..module_utils._snapshot.programs import Programs, programs_of
-from ..module_utils._snapshot.proof import Cluster
-from ..module_utils._snapshot.unprivileged import Ids, find_owner
-from ..module_utils._table import variable_option
 
 FILE = "restore.db"
 _IDS = ".ids"
@@ -327,15 +333,15 @@ def provided(module: AnsibleModule) -> Result:
     params = module.params
     if params["source"] == "file":
         return _handed_over(params["snapshot"], params["copy_to"])
-    kept = _restore.kept_snapshot(params["data_dir"])
+    kept = restore.kept_snapshot(params["data_dir"])
     _remove(kept)  # a killed run has left it
     if params["source"] == "data" and params["backups"] == datadir.beside(params["data_dir"]):
         if module.check_mode:
             module.warn("The rehearsal ends here: the data is that of an interrupted restore.")
             return {"changed": False, "actions": []}
-        _restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
+        restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
         params["backups"] = None
-    with _restore.workplace(params["data_dir"]) as directory:
+    with restore.workplace(params["data_dir"]) as directory:
         file, shown = os.path.join(directory, FILE), os.path.join(datadir.beside(params["data_dir"]), FILE)
         programs = _programs(module)
         if programs is None:
@@ -358,7 +364,7 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
     cluster, moment = params["cluster"], params["moment"]
     identity = _identity(params)
     if params["source"] == "data":
-        _restore.snapshot_of_data(programs, params["backups"] or params["data_dir"], params["wal_dir"] or "", file)
+        restore.snapshot_of_data(programs, params["backups"] or params["data_dir"], params["wal_dir"] or "", file)
         return {}
     if params["source"] == "restic":
         if not params["restic"]:
@@ -432,7 +438,7 @@ def _programs(module: AnsibleModule) -> Programs | None:
     """The programs of the release; ``None`` if some are missing, which check mode does not install."""
     params = module.params
     try:
-        programs = _restore.programs_of_release(
+        programs = restore.programs_of_release(
             params["release"], params["config_dir"], module.run_command, _service_ids(params)
         )
     except SnapshotError:
@@ -492,9 +498,9 @@ def _connected(programs: Programs, params: t.Mapping[str, t.Any]) -> Programs:
 
 def _handed_over(source: str, directory: str) -> Result:
     """Copy a snapshot to the connecting user, with the IDs of its cluster if they are known."""
-    (name,) = _restore.hand_over([source], directory)
+    (name,) = restore.hand_over([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, FILE))
-    ids = _restore.hand_over([f"{source}{_IDS}"], directory) if os.path.exists(f"{source}{_IDS}") else []
+    ids = restore.hand_over([f"{source}{_IDS}"], directory) if os.path.exists(f"{source}{_IDS}") else []
     return {"changed": False, "copied": [FILE, *ids], "actions": [f"read {source}"]}
 
 
@@ -506,7 +512,7 @@ def _remove(kept: str) -> None:
 def prepared(module: AnsibleModule) -> Result:
     params = module.params
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
-    kept = _restore.kept_snapshot(data_dir)
+    kept = restore.kept_snapshot(data_dir)
     if not params["keep"]:
         _remove(kept)  # a killed run has left it
     ids_file = f"{kept}{_IDS}" if params["keep"] else params["former_ids_file"] or ""
@@ -519,26 +525,26 @@ def prepared(module: AnsibleModule) -> Result:
     programs = _programs(module)
     result: Result = {"changed": True, "actions": [f"prepare the new data of {params['name']}"]}
     if params["size"] is not None:
-        _restore.verify_space(data_dir, params["size"])
+        restore.verify_space(data_dir, params["size"])
     snapshot = kept if params["keep"] else params["snapshot"]
     is_missing = module.check_mode and params["keep"] and not os.path.exists(kept)  # as programs were, to make it
     if programs is None or params["size"] is not None or is_missing:
         return result
     if not params["initial_cluster"] or not params["token"]:
         raise InvalidInput("New data of a member needs initial_cluster and token.", remedy="Set both for all members.")
-    member = fill(_restore.NewMember, params, former_ids=former_ids)
+    member = fill(restore.NewMember, params, former_ids=former_ids)
     try:
-        _restore.verify_quota(Space(os.path.getsize(snapshot), params["quota"]))
-        content = _restore.prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=params["rehearse"])
+        restore.verify_quota(Space(os.path.getsize(snapshot), params["quota"]))
+        content = restore.prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=params["rehearse"])
         if not module.check_mode:
-            _restore.keep_beginning(programs, params["config_dir"], data_dir, wal_dir, member)
+            restore.keep_beginning(programs, params["config_dir"], data_dir, wal_dir, member)
     except BaseException:
-        _restore.discard(data_dir, wal_dir)
+        restore.discard(data_dir, wal_dir)
         raise
     finally:
         _remove(kept)
     if module.check_mode:
-        _restore.discard(data_dir, wal_dir)
+        restore.discard(data_dir, wal_dir)
     return result if content is None else {**result, "revision": content.revision}
 
 
@@ -550,8 +556,8 @@ def placed(module: AnsibleModule) -> Result:
     while reachable(params["stop_after"], 1.0) and time.monotonic() < deadline:
         time.sleep(_PAUSE)
     done = stop(service_of(instance_of(params), module.run_command), check_mode=False)
-    done += _restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
-    _restore.place_beginning(params["config_dir"], params["data_dir"])
+    done += restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
+    restore.place_beginning(params["config_dir"], params["data_dir"])
     return {"changed": True, "actions": done}
 
 
@@ -561,7 +567,7 @@ def verified(module: AnsibleModule) -> Result:
     params = module.params
     with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
         try:
-            return {"changed": False, "actions": _restore.verify_cluster(clients, time, _VERIFY)}
+            return {"changed": False, "actions": restore.verify_cluster(clients, time, _VERIFY)}
         except (PermissionDenied, Unauthenticated) as error:
             raise Refused(
                 f"The data is restored, and with it the users and passwords of that time: {error.message}",

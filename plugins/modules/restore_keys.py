@@ -181,17 +181,23 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, backups_spec, connection_of, connection_spec, run_module
+from ..module_utils._backup.module_binaries import programs_for
+from ..module_utils._backup.point_in_time import snapshot_of_moment
+from ..module_utils._backup.schedule import Schedule
+from ..module_utils._backup.snapshot.database import database_in
+from ..module_utils._backup.snapshot.directory import locked
+from ..module_utils._backup.snapshot.files import PARTIAL
+from ..module_utils._backup.snapshot.verification import Cluster
 from ..module_utils._client.keys import connected
-from ..module_utils._instance.schedule import Schedule
-from ..module_utils._keys.restore import NAMED, Restored, Restorer, distinct, text_of
-from ..module_utils._model import RunCommand
-from ..module_utils._moment import snapshot_of_moment
-from ..module_utils._programs import programs_for
-from ..module_utils._snapshot.database import database_in
-from ..module_utils._snapshot.directory import locked
-from ..module_utils._snapshot.files import PARTIAL
-from ..module_utils._snapshot.proof import Cluster
+from ..module_utils._cluster.keys.restore import NAMED, Restored, Restorer, distinct, text_of
+from ..module_utils._core.model import RunCommand
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    backups_spec,
+    connection_of,
+    connection_spec,
+    run_module,
+)
 
 
 def argument_spec() -> ArgumentSpec:

@@ -106,9 +106,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
-from ..module_utils._users.accounts import Accounts, accounts_of
-from ..module_utils._users.changes import ACCESS, desired_permissions, parse_permissions, show_permissions
+from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.changes import ACCESS, desired_permissions, parse_permissions, show_permissions
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -402,7 +402,19 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import (
+from ..module_utils._backup.schedule import Schedule
+from ..module_utils._core.errors import InvalidInput, Refused
+from ..module_utils._core.model import FenceRecord, decode, fill, hides
+from ..module_utils._data_directory import datadir as _datadir
+from ..module_utils._deployment.files import PREVIOUS
+from ..module_utils._deployment.relocation import Places, how_far, planned
+from ..module_utils._deployment.startup_files import digests
+from ..module_utils._deployment.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
+from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
+from ..module_utils._machine.config_file_exchange import with_controller_parser
+from ..module_utils._machine.mounts import is_below
+from ..module_utils._machine.service_user import Owner
+from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     check_waits,
     connection_of,
@@ -411,19 +423,7 @@ from ..module_utils._argspec import (
     instance_spec,
     run_module,
 )
-from ..module_utils._background import OPTIONS, in_background
-from ..module_utils._errors import InvalidInput, Refused
-from ..module_utils._instance import datadir as _datadir
-from ..module_utils._instance.config_file_exchange import with_controller_parser
-from ..module_utils._instance.files import PREVIOUS
-from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
-from ..module_utils._instance.mounts import is_below
-from ..module_utils._instance.owner import Owner
-from ..module_utils._instance.relocation import Places, how_far, planned
-from ..module_utils._instance.schedule import Schedule
-from ..module_utils._instance.startup_files import digests
-from ..module_utils._instance.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
-from ..module_utils._model import FenceRecord, decode, fill, hides
+from ..module_utils._module_support.background import OPTIONS, in_background
 from ..module_utils._rollout.absence import change_absence
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.fencing import update_fencing

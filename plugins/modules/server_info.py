@@ -1256,8 +1256,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, instance_spec, run_module
-from ..module_utils._instance.config_file_exchange import with_controller_parser
+from ..module_utils._core.model import encode
 from ..module_utils._instance.instance import (
     connector,
     instance_of,
@@ -1268,8 +1267,15 @@ from ..module_utils._instance.instance import (
 )
 from ..module_utils._instance.observe import BackupPlace, observe
 from ..module_utils._instance.performance import measure
-from ..module_utils._instance.unresponsive import require_responsive
-from ..module_utils._model import encode
+from ..module_utils._machine.config_file_exchange import with_controller_parser
+from ..module_utils._machine.unresponsive import require_responsive
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    connection_of,
+    connection_spec,
+    instance_spec,
+    run_module,
+)
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

@@ -204,22 +204,22 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._archive.pieces import stamp_of
-from ..module_utils._argspec import ArgumentSpec, backups_spec, connection_spec, run_module
-from ..module_utils._duration import seconds_of
-from ..module_utils._errors import InvalidInput
-from ..module_utils._instance.schedule import report
-from ..module_utils._moment import replay_of, snapshot_of_moment
-from ..module_utils._programs import programs_for
-from ..module_utils._restore import hand_over
-from ..module_utils._snapshot.directory import locked, service_user_of, verify_directory
-from ..module_utils._snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
-from ..module_utils._snapshot.program import take_and_prune
-from ..module_utils._snapshot.programs import Programs
-from ..module_utils._snapshot.proof import Cluster
-from ..module_utils._snapshot.repository import storing
-from ..module_utils._snapshot.restic import Restic
-from ..module_utils._snapshot.stored_note import note_of
+from ..module_utils._backup.module_binaries import programs_for
+from ..module_utils._backup.point_in_time import replay_of, snapshot_of_moment
+from ..module_utils._backup.restore import hand_over
+from ..module_utils._backup.schedule import report
+from ..module_utils._backup.snapshot.binaries import Programs
+from ..module_utils._backup.snapshot.directory import locked, service_user_of, verify_directory
+from ..module_utils._backup.snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
+from ..module_utils._backup.snapshot.repository import storing
+from ..module_utils._backup.snapshot.restic import Restic
+from ..module_utils._backup.snapshot.scheduled import take_and_prune
+from ..module_utils._backup.snapshot.stored_note import note_of
+from ..module_utils._backup.snapshot.verification import Cluster
+from ..module_utils._backup.wal_archive.pieces import stamp_of
+from ..module_utils._core.duration import seconds_of
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
 
 
 def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:

@@ -75,11 +75,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._archive.pieces import restorable
-from ..module_utils._archive.stored import kept_clusters
-from ..module_utils._argspec import ArgumentSpec, run_module
-from ..module_utils._errors import DataError, InvalidInput
-from ..module_utils._snapshot.files import is_whole, snapshots
+from ..module_utils._backup.snapshot.files import is_whole, snapshots
+from ..module_utils._backup.wal_archive.pieces import restorable
+from ..module_utils._backup.wal_archive.stored import kept_clusters
+from ..module_utils._core.errors import DataError, InvalidInput
+from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def listed(path: str, cluster: str) -> list[dict[str, t.Any]]:

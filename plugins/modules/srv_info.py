@@ -308,14 +308,14 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._address import ip_of
-from ..module_utils._argspec import ArgumentSpec, check_timeout, check_waits, run_module
-from ..module_utils._dns.records import Expected, ObservedDomain
-from ..module_utils._dns.resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
-from ..module_utils._dns.srv import AdvertisedHost, ResolvedRecord, Verdict, split_url
-from ..module_utils._errors import InvalidInput, QuorumError
-from ..module_utils._model import fill
-from ..module_utils._waiting import look_until
+from ..module_utils._core.address import ip_of
+from ..module_utils._core.errors import InvalidInput, QuorumError
+from ..module_utils._core.model import fill
+from ..module_utils._discovery.dns.records import Expected, ObservedDomain
+from ..module_utils._discovery.dns.resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
+from ..module_utils._discovery.dns.srv import AdvertisedHost, ResolvedRecord, Verdict, split_url
+from ..module_utils._machine.waiting import look_until
+from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
 
 PAUSE = 0.5
 

@@ -80,10 +80,17 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, check_waits, connection_of, connection_spec, parse_id, run_module
 from ..module_utils._client.cluster import cluster_client_of, require_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._cluster.switchover import Switchover
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_of,
+    connection_spec,
+    parse_id,
+    run_module,
+)
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:

@@ -153,17 +153,17 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._backup.snapshot.database import database_in
 from ..module_utils._client.client import Client
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._client.key_range import KeyRange
 from ..module_utils._client.keys import connected
-from ..module_utils._database.revisions import by_key, revisions
-from ..module_utils._errors import Unavailable
-from ..module_utils._keys.restore import at_one_revision, walk
-from ..module_utils._keys.usage import Summary, Usage, of_cluster, of_revisions, text_of
-from ..module_utils._snapshot.database import database_in
-from ..module_utils._table import key_text
+from ..module_utils._cluster.keys.restore import at_one_revision, walk
+from ..module_utils._cluster.keys.usage import Summary, Usage, of_cluster, of_revisions, text_of
+from ..module_utils._core.errors import Unavailable
+from ..module_utils._core.text import key_text
+from ..module_utils._data_directory.revisions import by_key, revisions
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 _OF_SNAPSHOTS = ("revisions", "history")
 

@@ -121,11 +121,11 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._argspec import ArgumentSpec, connection_of, login_spec, run_module
 from ..module_utils._client.transport import Connection
-from ..module_utils._errors import InvalidInput
-from ..module_utils._users.accounts import Accounts, accounts_of
-from ..module_utils._users.changes import User
+from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.changes import User
+from ..module_utils._core.errors import InvalidInput
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, login_spec, run_module
 
 
 def login_of(params: t.Mapping[str, t.Any]) -> Connection:

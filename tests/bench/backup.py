@@ -24,10 +24,10 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._restore import NewMember, place, prepare
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 
 VERSION = "3.6.16"

@@ -20,7 +20,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / ".cache"))
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.disk_latency import time_writes
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import time_writes
 
 ROUNDS = 3
 FIO = (

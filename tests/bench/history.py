@@ -26,15 +26,15 @@ _CACHE = str(Path(__file__).resolve().parents[2] / ".cache")
 sys.path.insert(0, _CACHE)
 init_plugin_loader([_CACHE])  # the collection reads its own data files
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import wal
-from ansible_collections.quorum.etcd.plugins.module_utils._log_record import ENTRY, crc32c, encoded
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.progress import processor_time
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, crc32c, encoded
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import processor_time
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_history import history
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.test_wal import frame
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import frame
 
 VERSION = "3.6.16"
 USERS = (b"ann", b"bob", b"eve")

@@ -23,7 +23,7 @@ sys.path.insert(0, str(ROOT / ".cache"))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance import test_wal as log
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory import test_wal as log
 
 VERSION = "3.6.16"
 KEYS, STEP = 1_000_000, 10_000

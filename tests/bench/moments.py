@@ -25,8 +25,8 @@ _CACHE = str(Path(__file__).resolve().parents[2] / ".cache")
 sys.path.insert(0, _CACHE)
 init_plugin_loader([_CACHE])  # the collection reads its own data files
 
-from ansible_collections.quorum.etcd.plugins.module_utils._moment import snapshot_of_moment
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
 

@@ -31,26 +31,32 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import Lock
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.containers import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedEndpoint, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import (
+    BOOTSTRAP,
+    ENVIRONMENT,
+    PREVIOUS,
+    Files,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers import Keepers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired, ObservedEndpoint, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import reachable
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import Keepers
 from ansible_collections.quorum.etcd.plugins.modules.server import request_of, server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import Cluster, collect_members, peers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, collect_members, peers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -59,7 +65,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     Step,
     plan,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._turn import Timing, take_turn
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
 
 WRITER = Path(__file__).resolve().parents[1] / "lab" / "writer.py"

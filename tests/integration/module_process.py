@@ -22,7 +22,7 @@ import warnings
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins import modules as _modules
-from ansible_collections.quorum.etcd.plugins.plugin_utils._results import allowed_keys
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.results import allowed_keys
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
 Around = t.Callable[[], t.ContextManager[object]]

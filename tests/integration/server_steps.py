@@ -14,10 +14,10 @@ import sys
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import client as _client
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import files as _files
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import owner as _owner
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import files as _files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import service_user as _owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.wait import Wait
 

@@ -24,7 +24,7 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint
 
 _ROOT = Path(__file__).resolve().parents[2]
 _RELEASES = _ROOT / ".cache" / "releases" / "unpacked"

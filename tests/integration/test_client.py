@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     NotFound,
     PermissionDenied,
@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Versions
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
 
 VERSIONS = ("3.5.35", "3.6.16", "3.7.3")

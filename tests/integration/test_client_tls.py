@@ -17,16 +17,16 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, local_url
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
     Rejected,
     Unauthenticated,
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command

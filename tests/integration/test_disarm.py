@@ -13,7 +13,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import NoSpace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, Servers, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import disarm
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster

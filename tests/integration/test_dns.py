@@ -20,11 +20,11 @@ from pathlib import Path
 import dns.query
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._dns import dnsmasq as _dnsmasq
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.dnsmasq import queries_wait
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.records import Expected
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver import DnsProblem, Resolver, observe
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.srv import Verdict
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq as _dnsmasq
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import queries_wait
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import Expected
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, Resolver, observe
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import Verdict
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port
 from ansible_collections.quorum.etcd.tests.unit.roles import rendered
 

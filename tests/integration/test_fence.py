@@ -16,13 +16,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing import Answer, LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fence import check
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fence_probe import build_context, survey
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peer_tls import peer_connection
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import check
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, survey
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
 from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP

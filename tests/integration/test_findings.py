@@ -22,19 +22,19 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError
-from ansible_collections.quorum.etcd.plugins.module_utils._finding import Finding
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import measure
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.service import Service
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
     ObservedHost,
     ObservedService,
     ObservedSystem,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._findings import findings as _findings
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service import Service
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import measure
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings import findings as _findings
 from ansible_collections.quorum.etcd.tests.integration.link import Relay
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually
 from ansible_collections.quorum.etcd.tests.integration.support import Server as Process

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc_proto import Messages
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
     NotFound,
     PermissionDenied,

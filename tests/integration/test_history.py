@@ -19,22 +19,22 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive import replay
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.stored import kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import read
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, parts_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.read import Effect, Reader, Wanted
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import request_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import locked
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._history import read
-from ansible_collections.quorum.etcd.plugins.module_utils._history.parts import Span, parts_of
-from ansible_collections.quorum.etcd.plugins.module_utils._history.read import Effect, Reader, Wanted
-from ansible_collections.quorum.etcd.plugins.module_utils._history.requests import request_of
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._restore import NewMember, place, prepare
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.directory import locked
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import take
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._history.table import text_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import text_of
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver, archivers
 

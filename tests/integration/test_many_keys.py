@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
-from ansible_collections.quorum.etcd.plugins.module_utils._database.bolt import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._database.revisions import by_key, revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, revisions
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
 

@@ -18,9 +18,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, snapshots
 from ansible_collections.quorum.etcd.tests.integration import test_modules_client as modules
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess

@@ -22,26 +22,30 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action.backup_schedule import schedule_of
-from ansible_collections.quorum.etcd.plugins.module_utils._archive import replay
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.pieces import chains, reached_at, restorable
-from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._database.bolt import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._database.revisions import by_key, newest, revisions
-from ansible_collections.quorum.etcd.plugins.module_utils._envfile import render_quoted
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unavailable
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.schedule import Schedule
-from ansible_collections.quorum.etcd.plugins.module_utils._model import RunCommand
-from ansible_collections.quorum.etcd.plugins.module_utils._moment import snapshot_of_moment, stored_moment
-from ansible_collections.quorum.etcd.plugins.module_utils._programs import etcdctl_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import etcdctl_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     PARTIAL,
     SnapshotError,
     snapshots,
     verify,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
+    chains,
+    reached_at,
+    restorable,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import RunCommand
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import render_quoted
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, newest, revisions
 from ansible_collections.quorum.etcd.plugins.modules import backup_schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
 from ansible_collections.quorum.etcd.tests.integration.support import (

@@ -16,12 +16,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.pieces import chains, read_content
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._moment import snapshot_of_moment, stored_moment
-from ansible_collections.quorum.etcd.plugins.module_utils._restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     NewMember,
     keep_beginning,
     place,
@@ -29,9 +25,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._restore import (
     prepare,
     snapshot_of_data,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import snapshots
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import hash_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains, read_content
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import (
     Archiver,

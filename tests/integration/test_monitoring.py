@@ -21,7 +21,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import NoSpace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, free_port
 
 FILES = Path(__file__).resolve().parents[2] / "playbooks" / "files"

@@ -18,10 +18,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.modules.history_info import hints, repository_of
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write

@@ -24,14 +24,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, connector
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release
 
 _HONCHO = str(Path(sys.executable).parent / "honcho")

@@ -10,9 +10,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import reconnect
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, free_port, release
 
 KEYS = [b"key%d" % number for number in range(40)]

@@ -19,9 +19,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._install.desired import arch_of, programs
-from ansible_collections.quorum.etcd.plugins.module_utils._install.release import present
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import arch_of, programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import present
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import release
 

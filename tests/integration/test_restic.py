@@ -19,14 +19,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     RepositoryMissing,
     Snapshot,
     SnapshotError,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic, numbers_in
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, numbers_in
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 
 DAY = 86400.0

@@ -23,10 +23,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import member_id
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.server_steps import steps
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner

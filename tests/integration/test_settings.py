@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import setting_checks
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settings_table as _settings_table
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member

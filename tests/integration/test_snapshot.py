@@ -17,27 +17,27 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.replay import applied
-from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError, NoSpace
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import wal
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._restore import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     NewMember,
     place,
     prepare,
     snapshot_of_data,
     verify_cluster,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot import proof
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, snapshots
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.proof import hash_of, take
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import note_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_of, take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import applied
+from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,
@@ -78,13 +78,13 @@ def test_a_snapshot_is_proven_and_damage_is_found(
 def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str
 ) -> None:
-    monkeypatch.setattr(proof, "LARGE", 0)
-    monkeypatch.setattr(proof.Cluster, "hashes", None)  # nobody asks a member
+    monkeypatch.setattr(verification, "LARGE", 0)
+    monkeypatch.setattr(verification.Cluster, "hashes", None)  # nobody asks a member
     cluster = clusters(version).bootstrap(3)
     client = cluster.client()
     client.compact(max(client.put(b"key%d" % (number % 7), b"v" * number) for number in range(50)) - 20)
     followers = [cluster.servers[name].client_url for name in {"n2", "n3"} - {cluster.leader().name}]
-    assert proof.Cluster(programs(cluster, version)).another() in followers
+    assert verification.Cluster(programs(cluster, version)).another() in followers
     found = take(programs(cluster, version), str(tmp_path / "backups"), "etcd")
     assert (found.proven, found.problem) == (True, "")
     assert len(list((tmp_path / "backups").iterdir())) == 3, "the second one is not kept"  # with the lock
@@ -93,7 +93,7 @@ def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     other.client().put(b"key", b"other")
     while other.client().put(b"key", b"other") < found.revision:
         pass
-    monkeypatch.setattr(proof.Cluster, "another", lambda _seen: other.servers["n1"].client_url)
+    monkeypatch.setattr(verification.Cluster, "another", lambda _seen: other.servers["n1"].client_url)
     other.client().compact(client.status().revision - 20)
     with pytest.raises(SnapshotError, match="does not have the same content as"):
         take(programs(cluster, version), str(tmp_path / "backups"), "etcd")

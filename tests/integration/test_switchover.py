@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import KEY, Lock
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
-from ansible_collections.quorum.etcd.plugins.module_utils._waiting import in_parallel
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import in_parallel
 from ansible_collections.quorum.etcd.tests.integration.link import Side
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
 

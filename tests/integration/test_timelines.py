@@ -16,14 +16,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive import program, timeline
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._moment import snapshot_of_moment, stored_moment
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.program import back_up
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, timeline
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import SOAK, content
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
@@ -53,8 +53,8 @@ class Machine:
             "connection": self.programs.connection,
         }
         (directory / "backup.json").write_text(json.dumps(values))
-        self._config = program.Config(str(directory / "backup.json"), values)
-        self._archive: program.Archive | None = None
+        self._config = archiver.Config(str(directory / "backup.json"), values)
+        self._archive: archiver.Archive | None = None
         self.values: Values = {}
         self.backups.mkdir(mode=0o700)
 
@@ -66,13 +66,13 @@ class Machine:
 
     def store_log(self) -> float:
         """Archive the WAL, store it, and return a moment that has all writes."""
-        self._archive = self._archive or program.Archive(str(self.backups), "etcd", *self._config.places, time.time)
+        self._archive = self._archive or archiver.Archive(str(self.backups), "etcd", *self._config.places, time.time)
         self._archive.read()
         moment = time.time()
         eventually(lambda: int(time.time()) > moment, why="the next second, since names of files have whole seconds")
         self._archive.read()
         self._archive.write()
-        program.keep(self._config, self._archive.member_id)
+        archiver.keep(self._config, self._archive.member_id)
         return moment
 
     def back_up(self) -> None:
@@ -108,7 +108,7 @@ def machine(
         Restic("etcd", {}).create()
     else:
         PlainRestic(tmp_path / "repository", monkeypatch)
-    monkeypatch.setattr(program, "_FORGET", 1)
+    monkeypatch.setattr(archiver, "_FORGET", 1)
     # With an early raft snapshot, the archive does not begin with the cluster, and needs a snapshot as its base.
     machine = Machine(clusters(VERSION).bootstrap(1, ETCD_SNAPSHOT_COUNT="10"), tmp_path)
     machine.write(b"before", 15)

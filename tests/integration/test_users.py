@@ -17,8 +17,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import PermissionDenied, Unauthenticated
-from ansible_collections.quorum.etcd.plugins.module_utils._users.accounts import Accounts
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Unauthenticated
 from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually

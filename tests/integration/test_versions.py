@@ -18,8 +18,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_server import Site
 

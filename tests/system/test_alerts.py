@@ -22,7 +22,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.decide import AT_STAKE
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import AT_STAKE
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program, free_port
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BOUND,

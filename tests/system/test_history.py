@@ -20,7 +20,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import connected
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
 
 pytestmark = soak

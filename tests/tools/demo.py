@@ -64,7 +64,7 @@ def stop(place: Path = PLACE) -> None:
     """Stop the members that run, the way the collection itself does."""
     environment.link_collection()
     sys.path.insert(0, str(CACHE))
-    from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
+    from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 
     for pid_file in sorted(place.glob("run/*.pid")):
         ProcfileService(str(place), pid_file.stem, no_command).stop()

@@ -135,8 +135,12 @@ _SIMULATION = "tests/unit/test_simulation.py"
 # What is the same with every ansible-core: the packages of module_utils, and what is decided without Ansible.
 _WITHOUT_ANSIBLE = (
     f"--ignore={_SIMULATION}",
-    "--ignore-glob=*/unit/plugins/module_utils/_*/*",
-    *(f"--ignore=tests/unit/plugins/plugin_utils/{name}" for name in ("_desired", "_planner", "_tls")),
+    *(
+        f"--ignore={path.relative_to(ROOT)}"
+        for path in sorted(ROOT.glob("tests/unit/plugins/module_utils/_[a-z]*"))
+        if path.name != "_module_support"
+    ),
+    *(f"--ignore=tests/unit/plugins/plugin_utils/{name}" for name in ("_desired", "_planner", "_controller_state/tls")),
     *(f"--ignore=tests/unit/test_{name}.py" for name in ("docs", "layers", "names", "released", "wording", "writer")),
 )
 

@@ -10,6 +10,7 @@ import json
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import (
     ObservedToken,
     make,
@@ -17,7 +18,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry im
     remove,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import Http, PublicRegistry, V2Registry
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
 
 RECORDED = Path(__file__).resolve().parent / "fixtures" / "discovery"
 REGISTRY = "http://registry.example:2379"

@@ -11,9 +11,9 @@ import re
 import tempfile
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.stateless import Running, World
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import DIGEST
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Running, World
 
 LISTEN = ("192.0.2.1", 2379)
 

@@ -13,8 +13,8 @@ import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError, Unreachable
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 
 Answer = t.Dict[str, t.Any]
 Request = t.Mapping[str, t.Any]

@@ -19,11 +19,10 @@ import ssl
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing, lineage
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id, quorum
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fence_probe import build_context
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peer_tls import peer_connection
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     FenceRecord,
     Member,
     ObservedData,
@@ -32,6 +31,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedHost,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import fencing as planning
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_system

@@ -15,12 +15,10 @@ import typing as t
 from pathlib import Path
 from unittest import mock
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.stored import Kept
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unreachable
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir, relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import _observe_data
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import Kept
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
     Member,
     ObservedBackup,
@@ -32,9 +30,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Versions,
     fill,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import _observe_data
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Absence
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.tests.unit import simulation
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 from ansible_collections.quorum.etcd.tests.unit.simulation import Data, Host, client_url

@@ -23,20 +23,24 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired, ObservedHost
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import note_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    claim,
+    own_directory,
+    with_former_ids,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import identity_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import claim, own_directory, with_former_ids
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.reboots import Group, Place, plan_reboots
-from ansible_collections.quorum.etcd.plugins.plugin_utils._restore_source import find_source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._status.status import cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
 from ansible_collections.quorum.etcd.tests.unit import simulation
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.fake_restic import FakeRestic, Repository

@@ -9,8 +9,15 @@ from __future__ import annotations
 import functools
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.host_tool import VERSION, VERSION_ENTRY, HostTool
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_tool import build_archive, collect_entries
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
+    VERSION,
+    VERSION_ENTRY,
+    HostTool,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_builder import (
+    build_archive,
+    collect_entries,
+)
 
 
 @functools.lru_cache(maxsize=None)

@@ -13,8 +13,8 @@ import re
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ValidationError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 
 ROOT = Path(__file__).resolve().parents[2]
 _ANY = "\0"

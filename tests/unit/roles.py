@@ -14,10 +14,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.observe import NEEDED, observation
-from ansible_collections.quorum.etcd.plugins.module_utils._model import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables, spec_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._task_variables import TaskVariables, spec_of
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, load_templates, trust_as_template
 
 ROOT = Path(__file__).resolve().parents[2]

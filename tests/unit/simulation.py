@@ -34,8 +34,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     quorum,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import next_change
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
     Member,
     ObservedData,
@@ -49,6 +49,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Status,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Result, Timing, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
@@ -62,7 +63,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     plan,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.versions import CANCEL
-from ansible_collections.quorum.etcd.plugins.plugin_utils._turn import Result, Timing, take_turn
 
 Environment = t.Dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")

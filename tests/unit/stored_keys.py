@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._database.bolt import Database, Entry
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database, Entry
 
 
 def _varint(number: int) -> bytes:

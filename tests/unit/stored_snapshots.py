@@ -12,8 +12,8 @@ import json
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 
 DAY = 86400.0
 

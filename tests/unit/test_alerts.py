@@ -13,17 +13,17 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.quorum.etcd.plugins.module_utils import _finding
-from ansible_collections.quorum.etcd.plugins.module_utils._finding import KINDS
+from ansible_collections.quorum.etcd.plugins.module_utils._core import finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import KINDS
 
 FILES = Path(__file__).resolve().parents[2] / "playbooks" / "files"
 LIMITS = {
-    "disk-slow": {_finding.LOG_WRITE, _finding.DATABASE_COMMIT},
-    "network-slow": {_finding.ROUND_TRIP},
-    "leader-unstable": {_finding.LEADER_CHANGES},
-    "member-lags": {_finding.LAG},
-    "history-kept": {_finding.HISTORY},
-    "open-files-high": {_finding.OPEN_FILES},
+    "disk-slow": {finding.LOG_WRITE, finding.DATABASE_COMMIT},
+    "network-slow": {finding.ROUND_TRIP},
+    "leader-unstable": {finding.LEADER_CHANGES},
+    "member-lags": {finding.LAG},
+    "history-kept": {finding.HISTORY},
+    "open-files-high": {finding.OPEN_FILES},
 }
 # Members have no metrics for these.
 UNMEASURED = {"data-in-volume", "memory-high", "package-scripts", "processors-busy", "clock-differs", "settings-differ"}

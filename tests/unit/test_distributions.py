@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import system
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import system
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import template, unit_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check

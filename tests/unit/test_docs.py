@@ -25,7 +25,7 @@ import yaml
 from ansible.module_utils.common.parameters import env_fallback
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments import _connection, _login, _user
-from ansible_collections.quorum.etcd.plugins.module_utils._argspec import connection_spec, login_spec
+from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import connection_spec, login_spec
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = sorted((ROOT / "plugins" / "modules").glob("*.*"))

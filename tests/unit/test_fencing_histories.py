@@ -11,8 +11,8 @@ import random
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
+from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
 from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP, MANAGED, Fencing, Machine, Pki, World
 

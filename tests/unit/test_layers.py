@@ -18,98 +18,41 @@ import pytest
 PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
 PREFIX = "ansible_collections.quorum.etcd.plugins."
 
-LAYERS = (
-    "module_utils/_errors",
-    "module_utils/_version",
-    "module_utils/_duration",
-    "module_utils/_finding",
-    "module_utils/_address",
-    "module_utils/_url_passwords",
-    "module_utils/_identity",
-    "module_utils/_model",
-    "module_utils/_image_name",
-    "module_utils/_envfile",
-    "module_utils/_table",
-    "module_utils/_files",
-    "module_utils/_trust",
-    "module_utils/_pinned",
-    "module_utils/_locks",
-    "module_utils/_owner_files",
-    "module_utils/_waiting",
-    "module_utils/_background",
-    "module_utils/_log_record",
-    "module_utils/_database",
-    "module_utils/_snapshot",
+PACKAGES = (
+    "module_utils/_core",
+    "module_utils/_machine",
     "module_utils/_client",
-    "module_utils/_archive",
-    "module_utils/_keys",
-    "module_utils/_compat",
-    "module_utils/_secret_options",
-    "module_utils/_argspec",
-    "module_utils/_programs",
-    "module_utils/_users",
+    "module_utils/_module_support",
+    "module_utils/_data_directory",
     "module_utils/_cluster",
+    "module_utils/_deployment",
+    "module_utils/_unmanaged",
+    "module_utils/_backup",
     "module_utils/_instance",
-    "module_utils/_install",
-    "module_utils/_dns",
     "module_utils/_discovery",
-    "module_utils/_proxy",
     "module_utils/_rollout",
     "module_utils/_host_tool",
-    "module_utils/_restore",
-    "module_utils/_moment",
-    "module_utils/_history",
-    "plugin_utils/_compat",
     "plugin_utils/_desired",
-    "plugin_utils/_dns_records",
-    "plugin_utils/_targets",
     "plugin_utils/_planner",
     "plugin_utils/_adoption",
-    "plugin_utils/_inventory_dir",
-    "plugin_utils/_owner_evidence",
-    "plugin_utils/_owner",
-    "plugin_utils/_tls",
-    "plugin_utils/_host_plan",
-    "plugin_utils/_turn",
-    "plugin_utils/_output",
-    "plugin_utils/_host_tool",
-    "plugin_utils/_results",
-    "plugin_utils/_injected_facts",
-    "plugin_utils/_action",
-    "plugin_utils/_task_variables",
-    "plugin_utils/_arguments",
-    "plugin_utils/_leftovers",
-    "plugin_utils/_transfer",
-    "plugin_utils/_restore_source",
-    "plugin_utils/_findings",
-    "plugin_utils/_history",
-    "plugin_utils/_status",
-    "plugin_utils/_hosts",
-    "plugin_utils/_clusters",
-    "plugin_utils/_secured_plan",
-    "plugin_utils/_cluster_plan",
-    "plugin_utils/_remedies",
-    "modules",
-    "action",
-    "filter",
-    "lookup",
-    "inventory",
-    "callback",
+    "plugin_utils/_ansible",
+    "plugin_utils/_controller_state",
+    "plugin_utils/_pipeline",
+    "plugin_utils/_reports",
 )
+LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "callback")
 
 # Hosts get what modules import: nothing that needs the controller's Python.
 ON_HOSTS = ("module_utils", "modules")
 
 # Nothing of these reads or changes the world; neither does what they import.
-PURE_LAYERS = (
-    *LAYERS[:11],
-    "plugin_utils/_desired",
-    "plugin_utils/_dns_records",
-    "plugin_utils/_planner",
-    "plugin_utils/_adoption",
-    "plugin_utils/_owner_evidence",
-    "plugin_utils/_turn",
-    "filter",
+PURE_PATHS = (
+    "module_utils/_core/",
+    "plugin_utils/_desired/",
+    "plugin_utils/_planner/",
+    "plugin_utils/_adoption/",
+    "plugin_utils/_pipeline/module_calls.py",
+    "filter/",
 )
 PURE = {
     "__future__",
@@ -145,10 +88,10 @@ PURE = {
     "yaml",
 }
 # A filter fails with Ansible's own error, and its results are no templates.
-FILTER_IMPORTS = {"ansible.errors", f"{PREFIX}plugin_utils._compat"}
+FILTER_IMPORTS = {"ansible.errors", f"{PREFIX}plugin_utils._ansible.compat"}
 
 # The only files that may use undocumented parts of ansible-core.
-COMPATIBILITY_LAYERS = ("module_utils/_compat", "plugin_utils/_compat")
+COMPATIBILITY_FILES = (PLUGINS / "module_utils/_module_support/compat.py", PLUGINS / "plugin_utils/_ansible/compat.py")
 # What Ansible's developer guide has plugins import, by module. All of ansible.module_utils is public, too.
 DOCUMENTED_IMPORTS = {
     "ansible.errors": {"AnsibleError", "AnsibleActionFail", "AnsibleParserError", "AnsibleUndefinedVariable"},
@@ -230,7 +173,7 @@ def impure_imports(path: Path) -> frozenset[str]:
 
 def problems(path: Path, source: str) -> list[str]:
     """What a file imports and must not."""
-    layer = layer_of(path)
+    layer, is_pure = layer_of(path), str(path.relative_to(PLUGINS)).startswith(PURE_PATHS)
     if layer == "doc_fragments":
         allowed: tuple[str, ...] = ()
     else:
@@ -251,9 +194,9 @@ def problems(path: Path, source: str) -> list[str]:
                 problem = f"{layer} may not import {other}"
             elif layer.startswith(ON_HOSTS) and not other.startswith(ON_HOSTS):
                 problem = "hosts do not have the controller's code"
-            elif layer in PURE_LAYERS and impure_imports(file_of(name)):
+            elif is_pure and impure_imports(file_of(name)):
                 problem = f"{layer} is pure, and this imports {', '.join(sorted(impure_imports(file_of(name))))}"
-        elif layer in PURE_LAYERS and name not in PURE and name.split(".")[0] not in PURE:
+        elif is_pure and name not in PURE and name.split(".")[0] not in PURE:
             problem = "" if layer == "filter" and name in FILTER_IMPORTS else f"{layer} is pure"
         elif layer.startswith("module_utils") and name.startswith("ansible.module_utils.basic"):
             problem = "AnsibleModule is for modules"
@@ -298,7 +241,7 @@ def own_private_names() -> frozenset[str]:
 
 
 def test_only_the_compatibility_modules_use_undocumented_parts_of_ansible() -> None:
-    others = [path for path in SOURCES if layer_of(path) not in COMPATIBILITY_LAYERS]
+    others = [path for path in SOURCES if path not in COMPATIBILITY_FILES]
     assert [f"{path.name}: {use}" for path in others for use in find_undocumented_uses(path.read_text())] == []
 
 
@@ -327,12 +270,16 @@ def test_the_result_of_each_module_passes_the_filter() -> None:
         path.name for path in (PLUGINS / "modules").glob("*.py") if not (PLUGINS / "action" / path.name).exists()
     ] == []
     callers = sorted(path.name for path in SOURCES if "._execute_module(" in path.read_text())
-    assert callers == ["_action.py", "_arguments.py"]
+    assert callers == ["action.py", "arguments.py"]
 
 
 @pytest.mark.parametrize(
     ("module", "unneeded"),
-    [("server_info", "_snapshot/restic"), ("server", "_snapshot/restic"), ("peer_ports", "_client/client")],
+    [
+        ("server_info", "_backup/snapshot/restic"),
+        ("server", "_backup/snapshot/restic"),
+        ("peer_ports", "_client/client"),
+    ],
 )
 def test_frequent_modules_do_not_carry_what_they_never_use(module: str, unneeded: str) -> None:
     """In each run, Ansible parses and compresses everything that a module imports."""
@@ -340,7 +287,9 @@ def test_frequent_modules_do_not_carry_what_they_never_use(module: str, unneeded
     for path in carried:
         imported = {file_of(name) for name, _line in imports_of(path, path.read_text()) if name.startswith(PREFIX)}
         carried += imported.difference(carried)
-    assert PLUGINS / "module_utils" / f"{unneeded}.py" not in carried
+    path = PLUGINS / "module_utils" / f"{unneeded}.py"
+    assert path.exists()
+    assert path not in carried
 
 
 def test_mitogen_recognizes_each_module() -> None:
@@ -366,12 +315,7 @@ def test_each_layer_exists() -> None:
 
 def test_the_page_lists_the_layers_in_order() -> None:
     page = (PLUGINS.parent / "docs" / "architecture.md").read_text()
-    names = []
-    for row in re.findall(r"(?m)^\| (`(?:module_utils|plugin_utils|modules)/.*?) \|", page):
-        first, *others = re.findall(r"`(\w+(?:/\w+)?)/?`", row)
-        folder = f"{first.partition('/')[0]}/" if "/" in first else ""
-        names += [first, *(folder + name for name in others)]
-    assert names == list(LAYERS)
+    assert re.findall(r"(?m)^\| `((?:module|plugin)_utils/\w+)` \|", page) == list(PACKAGES)
 
 
 def test_module_utils_are_private() -> None:
@@ -391,13 +335,13 @@ CLIENT = "module_utils/_client/client.py"
         (PLANNER, "from urllib.request import urlopen", "urllib.request: plugin_utils/_planner is pure"),
         (PLANNER, "from ...module_utils._client.client import x", "is pure, and this imports"),
         (PLANNER, "from ...module_utils._client import client", "is pure, and this imports"),
-        ("module_utils/_model.py", "from ..plugin_utils._planner import plan", "may not import plugin_utils"),
+        ("module_utils/_core/model.py", "from ...plugin_utils._planner import plan", "may not import plugin_utils"),
         (CLIENT, "from .._cluster import health", "may not import module_utils/_cluster"),
         (CLIENT, "from ...modules.server import main", "may not import modules"),
         (CLIENT, "from ansible.module_utils.basic import AnsibleModule", "is for modules"),
-        ("modules/server.py", f"from {PREFIX}module_utils import _model", "are relative"),
+        ("modules/server.py", f"from {PREFIX}module_utils._core import model", "are relative"),
         ("modules/server.py", "from ..plugin_utils._planner import plan", "do not have the controller's code"),
-        ("doc_fragments/_x.py", "from ..module_utils._model import x", "may not import module_utils/_model"),
+        ("doc_fragments/_x.py", "from ..module_utils._core.model import x", "may not import module_utils/_core"),
     ],
 )
 def test_problems_are_found(name: str, source: str, expected: str) -> None:

@@ -15,29 +15,34 @@ from pathlib import Path
 import pytest
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.pieces import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, prune
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import Stored, note_of, stored
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Content,
     Piece,
     chain_name,
     directory_of,
     write_piece,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.stored import kept_of
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.dnsmasq import refuse_lost_members
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.datadir import mark_restored
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.restore_note import restored
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError, prune
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import remove_metrics, write_metrics
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.repository import storing
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.stored_note import Stored, note_of, stored
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import restored
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_lost_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    claim,
+    claim_copies,
+    own_copies,
+    own_directory,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner import claim, claim_copies, own_copies, own_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.decide import Attempt
-from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.inventory import Inventory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import Attempt
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import Inventory
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
 PAGE = Path(__file__).parents[2] / "docs" / "files.md"

@@ -9,7 +9,7 @@ Those of ``refusals.yml`` and ``errors.yml`` have tables of their own.
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ValidationError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 from ansible_collections.quorum.etcd.tests.unit.remedies import not_followed, texts_in
 
 PASSED_ON = """

@@ -18,9 +18,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of as unit_text
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import _TASKS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.compat import load_templates, trust_as_template
@@ -480,7 +480,7 @@ def test_a_plan_has_what_the_role_reads() -> None:
     """Everything else in it is for the module ``turn``."""
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
-    turn = [ROLE.parents[1] / "plugins" / path for path in ("plugin_utils/_turn.py", "action/turn.py")]
+    turn = [ROLE.parents[1] / "plugins" / path for path in ("plugin_utils/_pipeline/module_calls.py", "action/turn.py")]
     read_by_turn = set(re.findall(r"\bplan\.(\w+)", "\n".join(path.read_text() for path in turn)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}
     assert read_by_role - {"restic"} <= fields

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery import prot
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import server_options
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import server_options
 from ansible_collections.quorum.etcd.tests.unit import roles
 
 

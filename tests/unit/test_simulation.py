@@ -17,8 +17,8 @@ from hypothesis import HealthCheck, event, given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
     Acknowledged,

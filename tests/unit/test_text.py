@@ -34,23 +34,31 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from prometheus_client.parser import text_string_to_metric_families
 
-from ansible_collections.quorum.etcd.plugins.module_utils._envfile import parse, parse_raw, render_quoted, render_raw
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.etcdctl_wrapper import (
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import programs_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import (
+    parse,
+    parse_raw,
+    render_quoted,
+    render_raw,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.etcdctl_wrapper import (
     Command,
     render_command,
     render_environment,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import note_change, past_changes
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.metrics import write_metrics
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import programs_of
-from ansible_collections.quorum.etcd.plugins.module_utils._table import aligned, printable, variable_option
+from ansible_collections.quorum.etcd.plugins.module_utils._core.text import aligned, printable, variable_option
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change, past_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ClusterGroup, inventory_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
+    command_of,
+    write_operator_files,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import command_of, write_operator_files
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 
 # What has a meaning for one of the readers, some letters that have none, and everything else.

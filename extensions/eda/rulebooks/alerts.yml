@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Receives alerts from Prometheus' Alertmanager, and repairs etcd clusters: docs/alerts.md. Which alert leads to which
-# playbook is in plugins/plugin_utils/_remedies/decide.py.
+# playbook is in plugins/plugin_utils/_reports/remedies/decide.py.
 - name: Answer the alerts of etcd clusters
   # The task runs on the controller. ansible-rulebook only needs any one host.
   hosts: all[0]

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._errors import ClientError, InvalidInput, NotFound, Refused
+from .._core.errors import ClientError, InvalidInput, NotFound, Refused
 from .gateway import GatewayTransport
 from .gateway_failures import GATEWAY_ERRORS, GATEWAY_OFF, is_disconnected_read
 from .transport import Connection, LibraryMissing, Transport, common_name

@@ -14,8 +14,8 @@ import dataclasses
 import re
 import typing as t
 
-from .._errors import InvalidInput, OtherCluster, Rejected
-from .._model import Alarm, Member, Space, Status, Versions
+from .._core.errors import InvalidInput, OtherCluster, Rejected
+from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
 from .gateway import GatewayTransport, json_object, not_etcd
 from .key_range import KeyRange

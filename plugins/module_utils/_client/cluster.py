@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .._errors import (
+from .._core.errors import (
     ClientError,
     ForVoters,
     InvalidInput,
@@ -19,8 +19,8 @@ from .._errors import (
     Unavailable,
     Unreachable,
 )
-from .._model import Alarm, Member, ObservedEndpoint
-from .._waiting import in_parallel
+from .._core.model import Alarm, Member, ObservedEndpoint
+from .._machine.waiting import in_parallel
 from .client import Client, connect
 from .gateway import not_etcd
 from .transport import Connection

@@ -18,8 +18,8 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
-from .._address import shown
-from .._errors import (
+from .._core.address import shown
+from .._core.errors import (
     ClientError,
     ForVoters,
     InvalidInput,

@@ -21,9 +21,9 @@ import threading
 import typing as t
 from urllib.parse import urlsplit
 
-from .._address import bracketed
-from .._errors import ClientError, InvalidInput, NotFound, Unreachable
-from .._files import read_bytes, read_text
+from .._core.address import bracketed
+from .._core.errors import ClientError, InvalidInput, NotFound, Unreachable
+from .._machine.files import read_bytes, read_text
 from .gateway import DEFAULT_PORT, GatewayTransport, Limit, error_of, tls_error
 from .grpc_proto import Messages
 from .transport import Connection, LibraryMissing

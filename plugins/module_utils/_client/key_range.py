@@ -11,7 +11,7 @@ import binascii
 import json
 import typing as t
 
-from .._errors import InvalidInput
+from .._core.errors import InvalidInput
 
 _OPEN = b"\0"
 

@@ -11,7 +11,7 @@ import contextlib
 import json
 import typing as t
 
-from .._errors import DataError
+from .._core.errors import DataError
 from .client import Client, KeyValue, connect
 from .cluster import on_any, require_endpoints
 from .key_range import KeyRange

@@ -11,8 +11,8 @@ import ssl
 import typing as t
 from urllib.parse import urlsplit
 
-from .._address import http_parts, is_loopback
-from .._errors import InvalidInput
+from .._core.address import http_parts, is_loopback
+from .._core.errors import InvalidInput
 
 
 class LibraryMissing(InvalidInput):

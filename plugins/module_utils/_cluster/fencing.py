@@ -19,7 +19,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .lineage import is_related, is_successor
+from .._core.lineage import is_related, is_successor
 
 # The states of the watcher, the unit that checks a running member.
 RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing"

@@ -12,9 +12,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .._errors import InvalidInput, Refused
-from .._model import Alarm, Member, ObservedEndpoint, fill, leader_of
-from .._version import Version
+from .._core.errors import InvalidInput, Refused
+from .._core.model import Alarm, Member, ObservedEndpoint, fill, leader_of
+from .._core.version import Version
 from .quorum import MOST_BEHIND, quorum
 
 

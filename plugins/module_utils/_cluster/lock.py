@@ -16,7 +16,7 @@ import typing as t
 
 from .._client.client import Client, Write
 from .._client.cluster import on_any
-from .._errors import ClientError
+from .._core.errors import ClientError
 
 KEY = b"/quorum.etcd/turn"
 TTL = 10

@@ -17,7 +17,7 @@ import typing as t
 
 from .._client.client import Client
 from .._client.cluster import ClusterClient, ObservedCluster
-from .._errors import (
+from .._core.errors import (
     ClientError,
     NoSpace,
     NotFound,
@@ -29,8 +29,8 @@ from .._errors import (
     Unavailable,
     Unreachable,
 )
-from .._model import Member
-from .._waiting import Waiting
+from .._core.model import Member
+from .._machine.waiting import Waiting
 from .health import ClusterHealth, MemberHealth, health_of
 from .lock import WHEN_HELD, Lock
 from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text

@@ -12,10 +12,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .._argspec import parse_id
-from .._errors import InvalidInput, Refused
-from .._model import Member, fill
-from .._version import Version
+from .._core.errors import InvalidInput, Refused
+from .._core.model import Member, fill
+from .._core.version import Version
+from .._module_support.argspec import parse_id
 from .health import ClusterHealth, MemberHealth, successor
 from .quorum import gate, quorum
 

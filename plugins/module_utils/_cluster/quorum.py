@@ -13,7 +13,7 @@ import dataclasses
 import hashlib
 import typing as t
 
-from .._model import Member, ObservedHost
+from .._core.model import Member, ObservedHost
 
 MOST_BEHIND = 1000
 """How many entries learners may be behind that are to vote. etcd itself promotes those that have nine tenths."""

@@ -19,9 +19,9 @@ import typing as t
 
 from .._client.client import Client
 from .._client.cluster import ClusterClient, on_any
-from .._errors import ClientError, NotFound, Refused, Rejected, Unavailable, Unreachable
-from .._model import Member
-from .._waiting import Waiting
+from .._core.errors import ClientError, NotFound, Refused, Rejected, Unavailable, Unreachable
+from .._core.model import Member
+from .._machine.waiting import Waiting
 from .health import health_of, obstacles
 from .lock import WHEN_HELD, Lock
 from .member import CALL, REQUESTS

@@ -16,10 +16,10 @@ import typing as t
 
 from .._client.client import Client
 from .._client.cluster import on_any
-from .._errors import ClientError, Refused, Rejected, Unavailable, Unreachable
-from .._model import Clock, ObservedEndpoint
-from .._version import Version
-from .._waiting import Waiting
+from .._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
+from .._core.model import Clock, ObservedEndpoint
+from .._core.version import Version
+from .._machine.waiting import Waiting
 from .health import cluster_version, downgrade_in
 
 CHECK_TIMEOUT = 1.5

@@ -11,12 +11,12 @@ import typing as t
 
 from ansible.module_utils.urls import open_url
 
-from .._address import check_token, check_url
 from .._client.client import Client, Write
 from .._client.cluster import on_any, require_endpoints
 from .._client.keys import connected
 from .._client.transport import Connection
-from .._errors import InvalidInput
+from .._core.address import check_token, check_url
+from .._core.errors import InvalidInput
 from .registry import PREFIX, ObservedToken, TokenRegistry, parse_registration, with_registrations
 from .v2 import PublicRegistry, UrlHttp, V2Registry
 

@@ -12,8 +12,8 @@ import re
 import secrets
 import typing as t
 
-from .._errors import ClientError, InvalidInput, PermissionDenied, Refused, Unavailable, Unreachable
-from .._model import encode
+from .._core.errors import ClientError, InvalidInput, PermissionDenied, Refused, Unavailable, Unreachable
+from .._core.model import encode
 
 # --- A discovery token and the members that have registered with it ---
 #

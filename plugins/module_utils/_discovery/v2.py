@@ -13,10 +13,10 @@ import typing as t
 import urllib.error
 import urllib.parse
 
-from .._address import check_token, check_url
 from .._client.gateway import json_object, kind_of
 from .._client.transport import Connection
-from .._errors import (
+from .._core.address import check_token, check_url
+from .._core.errors import (
     ClientError,
     InvalidInput,
     NotFound,
@@ -26,7 +26,7 @@ from .._errors import (
     Unavailable,
     Unreachable,
 )
-from .._waiting import within
+from .._machine.waiting import within
 from .registry import PREFIX, ObservedToken, TokenRegistry, describe, parse_registration, with_registrations
 
 # --- Requests to registries that speak HTTP ---

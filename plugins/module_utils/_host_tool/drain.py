@@ -18,7 +18,7 @@ import sys
 import time
 import typing as t
 
-from .._instance import away
+from .._deployment.host_tool import launcher
 from .member import change_state
 
 _EXIT_LATER = 75  # EX_TEMPFAIL of sysexits.h
@@ -33,12 +33,12 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     if options.module:
         return _answer_previous_version(config_dir)
     # A unit calls CONFIG/away, and stops only its own member. Under any other name, the command is for the machine.
-    is_unit = options.called_as == away.COMMAND
+    is_unit = options.called_as == launcher.COMMAND
     candidates = [config_dir] if is_unit else [config_dir, *_linked_instances().values()]
     instances = sorted(
         directory
         for directory in set(map(os.path.realpath, candidates))
-        if os.path.exists(os.path.join(directory, away.OPTIONS))
+        if os.path.exists(os.path.join(directory, launcher.OPTIONS))
     )
     if options.back:
         return max((_change(instance, "back", options.wait) for instance in instances), default=0)
@@ -54,7 +54,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 
 def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
-        prog=os.path.basename(away.LINK),
+        prog=os.path.basename(launcher.LINK),
         description="Stop the etcd members of this machine before it reboots, if their clusters can spare them.",
         epilog=f"Exit status: 0 if they have stopped, {_EXIT_LATER} if a cluster cannot spare one now, and 1 if "
         "something else failed. Unless it is 0, all members run.",
@@ -73,8 +73,8 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
 
 def _linked_instances() -> dict[str, str]:
     """Return the configuration directories of the machine's instances, by service, in the order of their links."""
-    links = sorted(glob.glob(f"{away.LINK}*"))
-    return {link[len(away.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
+    links = sorted(glob.glob(f"{launcher.LINK}*"))
+    return {link[len(launcher.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
 
 
 def _wait_for_earlier_units(config_dir: str) -> None:

@@ -13,14 +13,14 @@ import time
 import typing as t
 
 from .._cluster.fencing import override_path
-from .._files import read_text
-from .._instance.away import COMMAND, read_options
-from .._instance.environment import QUOTED, RAW
-from .._instance.fence import check
-from .._instance.relocation import Places
-from .._instance.unit import on_host
-from .._model import ObservedFence
-from .._table import printable
+from .._core.model import ObservedFence
+from .._core.settings.environment import QUOTED, RAW
+from .._core.settings.unit import on_host
+from .._core.text import printable
+from .._deployment.host_tool.launcher import COMMAND, read_options
+from .._deployment.relocation import Places
+from .._instance.fencing.check import check
+from .._machine.files import read_text
 from .commands import run_command
 
 EXIT_FENCED = 69

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The entry point of the host tool, which runs on the hosts without Ansible. See ``_instance/host_tool``.
+"""The entry point of the host tool, which runs on the hosts without Ansible. See ``_deployment/host_tool/installer``.
 
 Python compiles a zipapp at each start, so each subcommand imports only its own code. It does so before it begins,
 because a run may replace the tool while the subcommand is running.
@@ -39,13 +39,13 @@ def main(arguments: t.Sequence[str]) -> int:
         return fence.main(arguments[1], arguments[2:])
     if subcommand in ("snapshot", "log", "keep"):
         try:
-            from .._archive import program as backup
+            from .._backup.wal_archive import archiver as backup
         except KeyboardInterrupt:  # systemd stops the units with SIGINT
             raise SystemExit(f"Stopped before the subcommand {subcommand} began.") from None
         backup.main(arguments)
         return 0
     if subcommand == "copy-binaries":
-        from .._snapshot.programs import programs_of
+        from .._backup.snapshot.binaries import programs_of
 
         programs_of(arguments[1])
         return 0

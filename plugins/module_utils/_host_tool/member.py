@@ -11,15 +11,16 @@ import os
 import traceback
 import typing as t
 
+from .._backup.snapshot.binaries import variables_in
+
 # The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
 from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
 from .._client.transport import Connection
-from .._errors import InvalidInput, QuorumError
-from .._instance.away import read_options
-from .._instance.host_tool import DEFAULT_DIRECTORY
+from .._core.errors import InvalidInput, QuorumError
+from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
+from .._deployment.host_tool.launcher import read_options
 from .._rollout.absence import change_absence
 from .._rollout.local import build_context, run_locked
-from .._snapshot.programs import variables_in
 from .commands import run_command
 
 # The defaults of the module's options that away.json does not have.

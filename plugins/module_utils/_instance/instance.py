@@ -13,23 +13,23 @@ import typing as t
 from .._client.client import Client
 from .._client.client import connect as connect_to
 from .._client.transport import Connection
-from .._errors import DataError, InvalidInput, ServiceError
-from .._model import Keeper, ObservedProcess, RunCommand, fill
-from . import containers as _containers
-from . import process as _process
-from .adoptable import AdoptableService
-from .away import AwayCommand
-from .etcdctl_wrapper import Command
-from .files import ENVIRONMENT, RELEASE, Files
-from .foreign import embedding, foreign_keeper
-from .host_tool import HostTool
-from .keeper_search import data_in_containers, keeper_of
-from .own_url import verifiable_url
-from .owner import Owner
-from .package_guard import PackageGuard
-from .service import Service
-from .systemd import SystemdService
-from .unit import on_host
+from .._core.errors import DataError, InvalidInput, ServiceError
+from .._core.model import Keeper, ObservedProcess, RunCommand, fill
+from .._core.settings.etcdctl_wrapper import Command
+from .._core.settings.unit import on_host
+from .._deployment import containers as _containers
+from .._deployment.files import ENVIRONMENT, RELEASE, Files
+from .._deployment.host_tool.installer import HostTool
+from .._deployment.host_tool.launcher import AwayCommand
+from .._deployment.package_guard import PackageGuard
+from .._deployment.service import Service
+from .._deployment.systemd import SystemdService
+from .._machine import process as _process
+from .._machine.service_user import Owner
+from .._unmanaged.adoptable import AdoptableService
+from .._unmanaged.other_services import embedding, foreign_keeper
+from .._unmanaged.supervisor_search import data_in_containers, keeper_of
+from .tls.own_url import verifiable_url
 
 _OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
 
@@ -103,7 +103,7 @@ def service_of(instance: Instance, run: RunCommand) -> Service:
         return AdoptableService(systemd, run, instance.data_dir, files, former_data_dir=former)
     if not instance.procfile_dir:
         raise InvalidInput("The directory of the Procfile is not set.", remedy="Set procfile_dir.")
-    from .procfile import ProcfileService  # other deployments need not compile it
+    from .._deployment.procfile import ProcfileService  # other deployments need not compile it
 
     return ProcfileService(instance.procfile_dir, instance.service, run, instance.runner)
 

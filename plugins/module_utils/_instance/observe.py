@@ -16,15 +16,17 @@ import stat
 import time
 import typing as t
 
-from .._archive.pieces import intact, restorable
-from .._archive.stored import Kept, State, kept_clusters, state_by
+from .._backup.schedule import Schedule
+from .._backup.snapshot.files import is_whole
+from .._backup.snapshot.stored_note import Stored, note_of, stored
+from .._backup.wal_archive.pieces import intact, restorable
+from .._backup.wal_archive.stored import Kept, State, kept_clusters, state_by
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
-from .._errors import DataError, QuorumError
-from .._files import changed_at, list_directory
-from .._image_name import ImageName
-from .._model import (
+from .._core.errors import DataError, QuorumError
+from .._core.image_name import ImageName
+from .._core.model import (
     DataMove,
     ObservedBackup,
     ObservedData,
@@ -39,36 +41,34 @@ from .._model import (
     RunCommand,
     version_of,
 )
-from .._snapshot.files import is_whole
-from .._snapshot.stored_note import Stored, note_of, stored
-from .._version import Version
-from . import containers as _containers
-from . import datadir as _datadir
-from . import environment as _environment
-from . import fence as _fence
-from . import firewall as _firewall
+from .._core.settings import environment as _environment
+from .._core.settings.flags import variable_of
+from .._core.settings.unit import is_stateless_unit
+from .._core.version import Version
+from .._data_directory import datadir as _datadir
+from .._data_directory.catching_up import failed_to_publish, stuck_term
+from .._data_directory.datadir import damage
+from .._deployment import containers as _containers
+from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
+from .._deployment.relocation import Places, interrupted_origin, moved_by_hand, planned
+from .._deployment.server_log import fatal_error
+from .._deployment.service import Service
+from .._deployment.startup_files import outdated
+from .._deployment.systemd import SystemdService
+from .._deployment.unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
+from .._machine import firewall as _firewall
+from .._machine import policy as _policy
+from .._machine import process as _process
+from .._machine import system as _system
+from .._machine.files import changed_at, list_directory
+from .._machine.mounts import is_below, missing_mounts
+from .._machine.service_user import Owner
+from .._machine.unresponsive import Unresponsive, read_in_child
 from . import performance as _performance
-from . import policy as _policy
-from . import process as _process
-from . import system as _system
-from .catching_up import failed_to_publish, stuck_term
-from .certificates import Reader, observed_certificates
-from .datadir import damage
-from .fence_watcher import has_fencing, observe_watcher
-from .files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
-from .flags import variable_of
+from .fencing import check as _fence
+from .fencing.watcher import has_fencing, observe_watcher
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
-from .mounts import is_below, missing_mounts
-from .owner import Owner
-from .relocation import Places, interrupted_origin, moved_by_hand, planned
-from .schedule import Schedule
-from .server_log import fatal_error
-from .service import Service
-from .startup_files import outdated
-from .systemd import SystemdService
-from .unit import is_stateless_unit
-from .unresponsive import Unresponsive, read_in_child
-from .unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
+from .tls.certificates import Reader, observed_certificates
 
 _FENCE_TIMEOUT_SECONDS = 2.0
 _LOG_LINES = 200

@@ -16,15 +16,15 @@ import typing as t
 from .._client.client import Client, connect
 from .._client.gateway import GatewayTransport
 from .._client.transport import Connection
-from .._duration import time_of
-from .._errors import ClientError, InvalidInput, QuorumError, Unauthenticated
-from .._files import read_text
-from .._finding import LEADER_CHANGES, Metrics, ObservedPeer, ObservedPerformance
-from .._model import Member, ObservedHost
-from .._snapshot.progress import processor_times
-from .._waiting import in_parallel
-from .peer_tls import peer_connection
-from .service import Service
+from .._core.duration import time_of
+from .._core.errors import ClientError, InvalidInput, QuorumError, Unauthenticated
+from .._core.finding import LEADER_CHANGES, Metrics, ObservedPeer, ObservedPerformance
+from .._core.model import Member, ObservedHost
+from .._deployment.service import Service
+from .._machine.files import read_text
+from .._machine.progress import processor_times
+from .._machine.waiting import in_parallel
+from .tls.peer_connection import peer_connection
 
 # --- The memory that a process may still use ---
 

@@ -12,11 +12,11 @@ from __future__ import annotations
 
 import typing as t
 
-from .._errors import Refused, ServerFailed
-from .._instance.files import BOOTSTRAP
-from .._instance.reboot import boot_id, set_away
-from .._model import ObservedData, fill
-from .._waiting import Waiting
+from .._core.errors import Refused, ServerFailed
+from .._core.model import ObservedData, fill
+from .._deployment.files import BOOTSTRAP
+from .._machine.reboot import boot_id, set_away
+from .._machine.waiting import Waiting
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since

@@ -12,19 +12,29 @@ import typing as t
 
 from .._client.client import Client
 from .._client.transport import local_url
-from .._errors import ClientError, InvalidInput, Rejected
-from .._instance.catching_up import Usage, usage_of
-from .._instance.files import Files
-from .._instance.owner import Owner
+from .._core.errors import ClientError, InvalidInput, Rejected
+from .._core.model import (
+    Change,
+    Clock,
+    Listener,
+    Member,
+    ObservedData,
+    ObservedEndpoint,
+    ObservedProcess,
+    RunCommand,
+    fill,
+)
+from .._data_directory.catching_up import Usage, usage_of
+from .._deployment.files import Files
+from .._deployment.service import Service
+from .._deployment.startup_files import OnHost
 from .._instance.performance import untrusted
-from .._instance.service import Service
-from .._instance.startup_files import OnHost
-from .._model import Change, Clock, Listener, Member, ObservedData, ObservedEndpoint, ObservedProcess, RunCommand, fill
+from .._machine.service_user import Owner
 
 if t.TYPE_CHECKING:
     from .._cluster.lock import Lock
-    from .._instance.containers import Programs
-    from .._instance.keepers import Keepers
+    from .._deployment.containers import Programs
+    from .._unmanaged.supervisors import Keepers
 
 CHECK_TIMEOUT = 1.5  # seconds, for one request to a server
 # For a request that may be the first one of its user: etcd is slow to verify passwords by intention, and takes seconds

@@ -13,10 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 from .._client.cluster import on_any
 from .._cluster.lock import TTL
-from .._errors import ClientError, InvalidInput
-from .._files import changing, held, verify_free
-from .._model import NOSPACE, Status, size_text
-from .._pinned import pinned_directory
+from .._core.errors import ClientError, InvalidInput
+from .._core.model import NOSPACE, Status, size_text
+from .._machine.files import changing, held, verify_free
+from .._machine.pinned_paths import pinned_directory
 from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
 from .gate import Gate
 

@@ -9,11 +9,11 @@ from __future__ import annotations
 import os
 
 from .._cluster.fencing import MISSING, OUTDATED
-from .._errors import DataError
-from .._files import changing
-from .._instance.fence_record import read_record, write_record
-from .._instance.fence_watcher import has_fencing, observe_watcher, repair_watcher
-from .._model import FenceRecord, RunCommand
+from .._core.errors import DataError
+from .._core.model import FenceRecord, RunCommand
+from .._data_directory.fence_record import read_record, write_record
+from .._instance.fencing.watcher import has_fencing, observe_watcher, repair_watcher
+from .._machine.files import changing
 from .context import Context, UpdateRequest
 
 

@@ -12,9 +12,9 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.lock import WHEN_HELD
 from .._cluster.quorum import gate, tolerates_restart
-from .._errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
-from .._model import Member, ObservedEndpoint
-from .._waiting import Waiting
+from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
+from .._core.model import Member, ObservedEndpoint
+from .._machine.waiting import Waiting
 from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
 
 PAUSE = 0.2

@@ -15,14 +15,14 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
-from .._errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
-from .._instance.environment import redact
-from .._instance.files import PreviousFiles
-from .._instance.process import settings_of
-from .._instance.relocation import Places, origin
-from .._instance.unit import DIGEST
-from .._model import ObservedProcess
-from .._version import Version
+from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
+from .._core.model import ObservedProcess
+from .._core.settings.environment import redact
+from .._core.settings.unit import DIGEST
+from .._core.version import Version
+from .._deployment.files import PreviousFiles
+from .._deployment.relocation import Places, origin
+from .._machine.process import settings_of
 from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .relocate import Relocation

@@ -14,12 +14,12 @@ import typing as t
 from .._client.cluster import check_endpoints
 from .._client.transport import Connection
 from .._cluster.lock import Lock
-from .._errors import DataError, ServerFailed
-from .._instance import datadir, process
-from .._instance.adoptable import AdoptableService
-from .._instance.containers import Programs
-from .._instance.files import note_change
-from .._instance.flags import text_of
+from .._core.errors import DataError, ServerFailed
+from .._core.model import RunCommand
+from .._core.settings.flags import text_of
+from .._data_directory import datadir
+from .._deployment.containers import Programs
+from .._deployment.files import note_change
 from .._instance.instance import (
     DesiredServer,
     connector,
@@ -30,8 +30,9 @@ from .._instance.instance import (
     process_observer,
     service_of,
 )
-from .._instance.keepers import Keepers
-from .._model import RunCommand
+from .._machine import process
+from .._unmanaged.adoptable import AdoptableService
+from .._unmanaged.supervisors import Keepers
 from .context import Context, UpdateResult
 from .relay import reachable
 

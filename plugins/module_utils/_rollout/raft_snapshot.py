@@ -10,11 +10,11 @@ import contextlib
 import dataclasses
 
 from .._client.transport import local_url
-from .._errors import ClientError, InvalidInput, Refused
-from .._instance import environment as _environment
-from .._instance.files import release_name
-from .._model import ObservedData, ObservedFiles, ObservedProcess
-from .._waiting import Waiting
+from .._core.errors import ClientError, InvalidInput, Refused
+from .._core.model import ObservedData, ObservedFiles, ObservedProcess
+from .._core.settings import environment as _environment
+from .._deployment.files import release_name
+from .._machine.waiting import Waiting
 from .context import LOGIN_TIMEOUT
 from .wait import FIRST_PAUSE, ExpectedProcess, NotHealthy, Wait
 

@@ -17,14 +17,14 @@ import time
 import typing as t
 import urllib.parse
 
-from .._address import bracketed, ip_of
+from .._backup.snapshot.binaries import Programs
+from .._backup.snapshot.server import TemporaryServer, serving
 from .._client.client import Client
 from .._client.cluster import on_any
-from .._errors import ClientError, Refused, Unavailable
-from .._instance import datadir
-from .._snapshot.programs import Programs
-from .._snapshot.server import TemporaryServer, serving
-from .._waiting import Waiting
+from .._core.address import bracketed, ip_of
+from .._core.errors import ClientError, Refused, Unavailable
+from .._data_directory import datadir
+from .._machine.waiting import Waiting
 from .relay import Relay, place_of
 
 Urls = t.Tuple[str, ...]

@@ -15,8 +15,8 @@ import threading
 import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
-from .._address import is_loopback
-from .._waiting import in_parallel
+from .._core.address import is_loopback
+from .._machine.waiting import in_parallel
 
 # --- Check which peer URLs accept connections ---
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._errors import DataError, QuorumError, Refused
-from .._files import changing, write_whole
-from .._instance.files import PREVIOUS
-from .._instance.relocation import (
+from .._core.errors import DataError, QuorumError, Refused
+from .._core.model import DataMove, ObservedData
+from .._deployment.files import PREVIOUS
+from .._deployment.relocation import (
     REMEDY,
     Places,
     carry,
@@ -24,8 +24,8 @@ from .._instance.relocation import (
     origin,
     planned,
 )
-from .._model import DataMove, ObservedData
-from .._pinned import pinned_directory
+from .._machine.files import changing, write_whole
+from .._machine.pinned_paths import pinned_directory
 from .context import Context, UpdateRequest, UpdateResult
 
 _MOVED = """\

@@ -12,13 +12,13 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
-from .._errors import QuorumError, ServerFailed
-from .._install.archive import is_full
-from .._instance import files as _instance
-from .._instance.datadir import damage
-from .._model import ObservedProcess
-from .._table import variable_option
-from .._version import Version
+from .._core.errors import QuorumError, ServerFailed
+from .._core.model import ObservedProcess
+from .._core.text import variable_option
+from .._core.version import Version
+from .._data_directory.datadir import damage
+from .._deployment import files as _instance
+from .._deployment.releases.archive import is_full
 from .context import CHECK_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, logged_since

@@ -5,7 +5,7 @@
 """One atomic update of one server: gate, leadership transfer, write, restart, wait until healthy, or roll back.
 
 What to do is always derived from the host's state, so an update that was killed at any point is completed by running it
-again. Its only trace is ``previous/`` (see ``_instance/files``), which holds the last healthy configuration.
+again. Its only trace is ``previous/`` (see ``_deployment/files``), which holds the last healthy configuration.
 """
 
 from __future__ import annotations
@@ -17,16 +17,16 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.version import VersionChange
-from .._duration import moment_text
-from .._errors import ClientError, InvalidInput, QuorumError, Refused
-from .._instance import environment as _environment
-from .._instance import files as _instance
-from .._instance import owner as _owner
-from .._instance.listen_addresses import listen_addresses, port_conflicts
-from .._instance.process import data_of
-from .._instance.unit import conflicting_drop_ins, unit_drift
-from .._model import Change, Keeper, ObservedData, ObservedFiles, ObservedProcess, ObservedService
-from .._version import Version
+from .._core.duration import moment_text
+from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
+from .._core.model import Change, Keeper, ObservedData, ObservedFiles, ObservedProcess, ObservedService
+from .._core.settings import environment as _environment
+from .._core.settings.listen_addresses import listen_addresses, port_conflicts
+from .._core.settings.unit import conflicting_drop_ins, unit_drift
+from .._core.version import Version
+from .._deployment import files as _instance
+from .._machine import service_user as _owner
+from .._machine.process import data_of
 from .context import CHECK_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
 from .defragment import disarm
 from .gate import Gate

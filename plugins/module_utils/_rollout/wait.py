@@ -15,9 +15,11 @@ from .._client.client import Client
 from .._client.cluster import on_any
 from .._client.transport import local_url
 from .._cluster.lock import TTL
-from .._errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
-from .._instance import environment as _environment
-from .._instance.catching_up import (
+from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
+from .._core.model import Change, ObservedProcess, ObservedService, size_text
+from .._core.settings import environment as _environment
+from .._core.settings.flags import flag_changes
+from .._data_directory.catching_up import (
     failed_to_publish,
     received_size,
     rejection_text,
@@ -26,12 +28,10 @@ from .._instance.catching_up import (
     stuck_term,
     useful_work,
 )
-from .._instance.flags import flag_changes
-from .._instance.jobs import queued_text
-from .._instance.server_log import relevant_lines, summary
-from .._model import Change, ObservedProcess, ObservedService, size_text
-from .._snapshot.progress import IDLE_SERVER
-from .._waiting import Waiting
+from .._deployment.server_log import relevant_lines, summary
+from .._machine.progress import IDLE_SERVER
+from .._machine.systemd_jobs import queued_text
+from .._machine.waiting import Waiting
 from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest
 
 PROBE = 0.25  # seconds for the first health check; the next ones get more, since distant members take longer

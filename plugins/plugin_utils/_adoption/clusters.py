@@ -11,11 +11,11 @@ import dataclasses
 import re
 import typing as t
 
-from ...module_utils._address import host_of
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._instance.flags import is_proxy
-from ...module_utils._instance.unit import conflicting_drop_ins
-from ...module_utils._model import ObservedEndpoint, ObservedHost
+from ...module_utils._core.address import host_of
+from ...module_utils._core.model import ObservedEndpoint, ObservedHost
+from ...module_utils._core.settings.flags import is_proxy
+from ...module_utils._core.settings.unit import conflicting_drop_ins
 from .._desired.settings_table import LINES
 from .._planner.adoption import SHARED_NAME_REMEDY, start_hint
 from .._planner.refusals import Refusals

@@ -15,10 +15,10 @@ import typing as t
 
 import yaml
 
-from ...module_utils._address import ip_of, is_host_name
-from ...module_utils._instance.surroundings import NETWORK, directives, without
-from ...module_utils._model import Member, ObservedHost
-from ...module_utils._table import literal, printable, quoted
+from ...module_utils._core.address import ip_of, is_host_name
+from ...module_utils._core.model import Member, ObservedHost
+from ...module_utils._core.settings.surroundings import NETWORK, directives, without
+from ...module_utils._core.text import literal, printable, quoted
 from .._desired.unit import template
 from .standby import environment_after_switchover, name_serving_datacenter, standby_datacenter
 from .variables import Variables, defaults_of, own_member, variables_of

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 import urllib.parse
 
-from ...module_utils._address import bracketed, host_of
-from ...module_utils._model import Member, ObservedHost
+from ...module_utils._core.address import bracketed, host_of
+from ...module_utils._core.model import Member, ObservedHost
 from .._desired.datacenters import STANDS_BY
 from .._desired.variables import MOST_LEARNERS
 

@@ -16,10 +16,10 @@ import posixpath
 import typing as t
 import urllib.parse
 
-from ...module_utils._address import bracketed, ip_of, is_loopback, unreachable
-from ...module_utils._instance.contained import volume_of
-from ...module_utils._model import Member, ObservedHost, ObservedPath
-from ...module_utils._version import Version
+from ...module_utils._core.address import bracketed, ip_of, is_loopback, unreachable
+from ...module_utils._core.model import Member, ObservedHost, ObservedPath
+from ...module_utils._core.settings.container_mappings import volume_of
+from ...module_utils._core.version import Version
 from .._desired.member import unset_address
 from .._desired.setting_checks import INTEGER, OWNED
 from .._desired.settings import environment_variable, in_effect, names, setting, text_of, with_unit

@@ -13,9 +13,9 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._duration import seconds_of
-from ...module_utils._envfile import render_quoted
-from ...module_utils._model import ObservedHost, ValidationError
+from ...module_utils._core.duration import seconds_of
+from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.settings.envfile import render_quoted
 from .errors import invalid
 from .parse import is_off
 from .unit import is_temporary, unit_text

@@ -13,8 +13,8 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._model import ValidationError
-from ...module_utils._version import Version
+from ...module_utils._core.model import ValidationError
+from ...module_utils._core.version import Version
 from .errors import invalid
 from .variables import MOST_LEARNERS, MemberSpec, ObservedHosts, Specs
 

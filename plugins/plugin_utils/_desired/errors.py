@@ -12,8 +12,8 @@ import typing as t
 
 import yaml
 
-from ...module_utils._errors import InvalidInput, QuorumError
-from ...module_utils._model import ValidationError
+from ...module_utils._core.errors import InvalidInput, QuorumError
+from ...module_utils._core.model import ValidationError
 
 
 @functools.lru_cache(maxsize=None)

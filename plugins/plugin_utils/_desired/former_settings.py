@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ...module_utils._version import Version
+from ...module_utils._core.version import Version
 from .settings import GATE_OF, Settings, gates, in_range, names, setting, text_of
 from .settings_table import CHOICES, REPLACED_BY
 

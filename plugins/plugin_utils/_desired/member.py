@@ -11,11 +11,11 @@ import dataclasses
 import typing as t
 import urllib.parse
 
-from ...module_utils._address import ip_of, is_loopback
-from ...module_utils._image_name import ImageName
-from ...module_utils._instance.unit import DIGEST, digest
-from ...module_utils._model import Desired, ObservedHost, fill
-from ...module_utils._version import Version
+from ...module_utils._core.address import ip_of, is_loopback
+from ...module_utils._core.image_name import ImageName
+from ...module_utils._core.model import Desired, ObservedHost, fill
+from ...module_utils._core.settings.unit import DIGEST, digest
+from ...module_utils._core.version import Version
 from . import settings
 from .datacenters import STANDS_BY
 from .settings import environment_variable

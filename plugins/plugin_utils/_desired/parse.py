@@ -12,7 +12,7 @@ import typing as t
 import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ...module_utils._model import ValidationError
+from ...module_utils._core.model import ValidationError
 from .variables import CONTAINERS, MemberSpec, plain_name
 
 # --- What inventories deliver: from YAML, an INI file, ``-e`` or a vault ---

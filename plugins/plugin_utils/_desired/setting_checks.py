@@ -16,10 +16,10 @@ import re
 import typing as t
 import urllib.parse
 
-from ...module_utils._address import ip_of
-from ...module_utils._envfile import too_large, unprintable
-from ...module_utils._model import ValidationError
-from ...module_utils._version import Version
+from ...module_utils._core.address import ip_of
+from ...module_utils._core.model import ValidationError
+from ...module_utils._core.settings.envfile import too_large, unprintable
+from ...module_utils._core.version import Version
 from . import settings_table as table
 from .settings import (
     environment_variable,

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 import urllib.parse
 
-from ...module_utils._model import ValidationError
-from ...module_utils._version import Version
+from ...module_utils._core.model import ValidationError
+from ...module_utils._core.version import Version
 from . import settings_table as table
 from .errors import invalid
 from .setting_checks import INTEGER, check_setting

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...module_utils._version import Version
+from ...module_utils._core.version import Version
 from . import settings_table as table
 from .settings_table import SETTINGS
 

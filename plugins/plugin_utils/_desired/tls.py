@@ -12,9 +12,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._address import certificate_name, ip_of, is_host, is_loopback
-from ...module_utils._instance import certificate_names as _certificate_names
-from ...module_utils._model import ObservedHost, ValidationError
+from ...module_utils._core.address import certificate_name, ip_of, is_host, is_loopback
+from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.settings import certificate_names as _certificate_names
 from .errors import invalid
 from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
 

@@ -12,8 +12,8 @@ import re
 import shlex
 import typing as t
 
-from ...module_utils._address import bracketed, is_loopback
-from ...module_utils._instance.contained import volume_of
+from ...module_utils._core.address import bracketed, is_loopback
+from ...module_utils._core.settings.container_mappings import volume_of
 from . import settings
 from .variables import MemberSpec, listen_address, listeners_of, str_list
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._errors import InvalidInput
-from ...module_utils._model import ValidationError
-from ...module_utils._url_passwords import without_password
-from ...module_utils._users.changes import ACCESS, ROOT, parse_permissions
+from ...module_utils._cluster.users.changes import ACCESS, ROOT, parse_permissions
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.model import ValidationError
+from ...module_utils._core.url_passwords import without_password
 from .parse import TYPES, to_dict, to_list
 from .variables import MemberSpec
 

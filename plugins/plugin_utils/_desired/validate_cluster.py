@@ -13,9 +13,9 @@ import itertools
 import posixpath
 import typing as t
 
-from ...module_utils._address import host_of, is_loopback, meet
-from ...module_utils._model import ObservedHost, ValidationError
-from ...module_utils._version import Version
+from ...module_utils._core.address import host_of, is_loopback, meet
+from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.version import Version
 from . import setting_rules
 from .datacenters import check_datacenters
 from .errors import invalid

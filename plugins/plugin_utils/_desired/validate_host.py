@@ -10,11 +10,11 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._address import LABEL, check_token, check_url, host_of, ip_of, is_host_name, unreachable
-from ...module_utils._errors import InvalidInput
-from ...module_utils._image_name import ImageName
-from ...module_utils._model import ValidationError
-from ...module_utils._version import Version
+from ...module_utils._core.address import LABEL, check_token, check_url, host_of, ip_of, is_host_name, unreachable
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.image_name import ImageName
+from ...module_utils._core.model import ValidationError
+from ...module_utils._core.version import Version
 from . import setting_rules
 from .backup import check_backup
 from .errors import invalid

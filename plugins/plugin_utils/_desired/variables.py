@@ -12,10 +12,10 @@ import dataclasses
 import typing as t
 import urllib.parse
 
-from ...module_utils._address import bracketed, ip_of, is_host, is_loopback
-from ...module_utils._identity import Identity, known_ids, peer_addresses
-from ...module_utils._model import ObservedHost
-from ...module_utils._version import Version
+from ...module_utils._core.address import bracketed, ip_of, is_host, is_loopback
+from ...module_utils._core.identity import Identity, known_ids, peer_addresses
+from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.version import Version
 from . import settings
 
 CONTAINERS = ("docker", "podman")

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._address import host_of, ip_of
-from ...module_utils._instance.listen_addresses import listen_addresses
-from ...module_utils._model import Desired, ObservedHost, ObservedSystem
+from ...module_utils._core.address import host_of, ip_of
+from ...module_utils._core.model import Desired, ObservedHost, ObservedSystem
+from ...module_utils._core.settings.listen_addresses import listen_addresses
 from .._desired.variables import accepts_any_source, any_source_setting
 
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._address import host_of, is_loopback, unreachable
-from ...module_utils._instance.contained import volume_of
-from ...module_utils._instance.environment import BOOTSTRAP
-from ...module_utils._instance.flags import variable_of
-from ...module_utils._instance.listen_addresses import listen_addresses, unassigned_addresses
-from ...module_utils._instance.surroundings import NETWORK, directives, without
-from ...module_utils._model import Change, Desired, Keeper, Member, ObservedHost
-from ...module_utils._version import Version
+from ...module_utils._core.address import host_of, is_loopback, unreachable
+from ...module_utils._core.model import Change, Desired, Keeper, Member, ObservedHost
+from ...module_utils._core.settings.container_mappings import volume_of
+from ...module_utils._core.settings.environment import BOOTSTRAP
+from ...module_utils._core.settings.flags import variable_of
+from ...module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
+from ...module_utils._core.settings.surroundings import NETWORK, directives, without
+from ...module_utils._core.version import Version
 from .._desired.settings import NAMES, in_effect
 from .._desired.tls import OWN_SETTINGS
 from .._desired.unit import hidden_directory

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._model import NOSPACE, Member
+from ...module_utils._core.model import NOSPACE, Member
 from .data_directory import space_of
 from .draft import amend_step, make_step
 from .messages import Message, PlanWarning

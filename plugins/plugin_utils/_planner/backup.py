@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import dataclasses
 
-from ...module_utils._model import Desired, Status
-from ...module_utils._version import Version
+from ...module_utils._core.model import Desired, Status
+from ...module_utils._core.version import Version
 from .draft import Draft
 from .messages import refused
 from .plan import BACKUP, CONVERGE, Plan, Step, Turn

@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
-from ...module_utils._model import Desired, ObservedHost
+from ...module_utils._core.model import Desired, ObservedHost
 from .data_directory import check_data_move
 from .draft import Draft, make_step, warn_of_incomplete_data
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused, refused

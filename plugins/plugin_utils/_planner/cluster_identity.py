@@ -9,8 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, Member, ObservedHost
-from ...module_utils._table import variable_option
+from ...module_utils._core.model import Desired, Member, ObservedHost
+from ...module_utils._core.text import variable_option
 from .messages import Message, PlanWarning, refused
 from .plan import CONVERGE
 from .refusals import Refusal

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import quorum
-from ...module_utils._model import Desired
+from ...module_utils._core.model import Desired
 from .bootstrap import has_only_initial_entries
 from .cluster_identity import choose_cluster, cluster_id_on, leave_other_clusters
 from .data_directory import check_data_move, describe_loss

@@ -9,7 +9,7 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from ...module_utils._model import Desired, ObservedData, ObservedHost, Space
+from ...module_utils._core.model import Desired, ObservedData, ObservedHost, Space
 from .adoption import has_to_move
 from .plan import condition
 from .refusals import Refusal

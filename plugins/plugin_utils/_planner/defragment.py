@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ...module_utils._model import NOSPACE, size_text
+from ...module_utils._core.model import NOSPACE, size_text
 from .data_directory import move_aside_hint
 from .draft import Draft
 from .matching import replace_option

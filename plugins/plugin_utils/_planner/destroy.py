@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._model import ObservedHost
-from ...module_utils._table import variable_option
+from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.text import variable_option
 from .cluster_identity import choose_cluster_by_data
 from .draft import Draft
 from .matching import match_members

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._model import Desired, Member
-from ...module_utils._version import Version
+from ...module_utils._core.model import Desired, Member
+from ...module_utils._core.version import Version
 from .draft import amend_step, make_step
 from .messages import Message, PlanNote
 from .plan import Turn

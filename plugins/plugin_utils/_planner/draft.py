@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import joined_cluster
-from ...module_utils._model import Change, Desired, FenceRecord, Member
+from ...module_utils._core.model import Change, Desired, FenceRecord, Member
 from .messages import Message, PlanWarning
 from .plan import Step, Turn, drift, pending
 from .version_checks import forgets_promotions

@@ -12,8 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, FenceRecord, Member
-from ...module_utils._table import printable
+from ...module_utils._core.model import Desired, FenceRecord, Member
+from ...module_utils._core.text import printable
 from .._desired.datacenters import STANDS_BY
 from .draft import Draft
 from .fencing import changes_peer_tls, describe_lost, find_lost, find_witnesses, forget_option, merge_records

@@ -14,11 +14,11 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.fencing import FAILING, MISSING, OUTDATED, override_path
-from ...module_utils._cluster.lineage import distance, is_related
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._identity import peer_addresses
-from ...module_utils._model import Change, Desired, FenceRecord, Member, ObservedHost
-from ...module_utils._table import printable, variable_option
+from ...module_utils._core.identity import peer_addresses
+from ...module_utils._core.lineage import distance, is_related
+from ...module_utils._core.model import Change, Desired, FenceRecord, Member, ObservedHost
+from ...module_utils._core.text import printable, variable_option
 
 _PEER_TLS_PREFIX = "ETCD_PEER_"
 

@@ -10,8 +10,8 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ...module_utils._address import host_of
-from ...module_utils._model import ObservedHost
+from ...module_utils._core.address import host_of
+from ...module_utils._core.model import ObservedHost
 from .addresses import address_warnings
 from .draft import Draft
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused

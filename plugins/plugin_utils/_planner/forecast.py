@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import quorum
-from ...module_utils._model import Member
+from ...module_utils._core.model import Member
 from .messages import Message
 from .plan import Step, Turn
 from .refusals import Refusal

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, Member, ObservedData
+from ...module_utils._core.model import Desired, Member, ObservedData
 from .data_directory import describe_missing_data, move_aside_hint
 from .draft import make_step
 from .lost_data import LostMembers, explain_why_not_replaced

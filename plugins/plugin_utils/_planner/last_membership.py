@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
-from ...module_utils._model import Desired, Member, ObservedData
+from ...module_utils._core.model import Desired, Member, ObservedData
 from .messages import Message, PlanWarning
 from .plan import condition
 from .view import ClusterView

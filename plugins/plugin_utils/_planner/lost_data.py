@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._model import Desired, Member, ObservedData
+from ...module_utils._core.model import Desired, Member, ObservedData
 from .data_directory import describe_doubtful_data, describe_loss
 from .matching import replace_option
 from .plan import condition

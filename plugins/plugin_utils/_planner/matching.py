@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._model import Desired, Member
-from ...module_utils._table import variable_option
+from ...module_utils._core.model import Desired, Member
+from ...module_utils._core.text import variable_option
 from .plan import present_name
 from .refusals import Refusal
 from .view import ClusterView

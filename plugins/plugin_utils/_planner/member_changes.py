@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, Member
+from ...module_utils._core.model import Desired, Member
 from .adoption import differences
 from .data_directory import check_data_move
 from .draft import make_first_start_step, make_step, warn_of_incomplete_data

@@ -9,9 +9,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._instance.certificate_names import TLS
-from ...module_utils._model import Desired, Member
-from ...module_utils._table import variable_option
+from ...module_utils._core.model import Desired, Member
+from ...module_utils._core.settings.certificate_names import TLS
+from ...module_utils._core.text import variable_option
 from .messages import Message, PlanWarning
 from .pending_changes import PendingChanges
 from .plan import condition

@@ -9,8 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._address import host_of, unreachable
-from ...module_utils._model import Desired, Member
+from ...module_utils._core.address import host_of, unreachable
+from ...module_utils._core.model import Desired, Member
 from .forecast import Forecast
 from .member_changes import make_wait_steps
 from .membership_checks import max_learners

@@ -9,9 +9,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._address import host_of, is_loopback
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._model import Desired
+from ...module_utils._core.address import host_of, is_loopback
+from ...module_utils._core.model import Desired
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
 from .matching import find_current_names, match_members

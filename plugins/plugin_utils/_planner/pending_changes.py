@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ...module_utils._model import Desired, Member
+from ...module_utils._core.model import Desired, Member
 from .plan import Step
 
 

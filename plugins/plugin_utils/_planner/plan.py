@@ -10,12 +10,8 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import initial_cluster
-from ...module_utils._identity import Identity
-from ...module_utils._instance.environment import changes as environment_changes
-from ...module_utils._instance.flags import flag_changes
-from ...module_utils._instance.listen_addresses import listen_addresses
-from ...module_utils._instance.unit import unit_changes, unit_drift
-from ...module_utils._model import (
+from ...module_utils._core.identity import Identity
+from ...module_utils._core.model import (
     Change,
     Desired,
     FenceRecord,
@@ -26,6 +22,10 @@ from ...module_utils._model import (
     ObservedService,
     UnsafePath,
 )
+from ...module_utils._core.settings.environment import changes as environment_changes
+from ...module_utils._core.settings.flags import flag_changes
+from ...module_utils._core.settings.listen_addresses import listen_addresses
+from ...module_utils._core.settings.unit import unit_changes, unit_drift
 from .fencing import fencing_drift
 
 _PRIVATE = "0700"

@@ -17,7 +17,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, Member, ObservedHost
+from ...module_utils._core.model import Desired, Member, ObservedHost
 from .alarms import handle_alarms
 from .backup import append_version_backup, draft_backup
 from .bootstrap import draft_bootstrap

@@ -9,7 +9,7 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
-from ...module_utils._model import Desired, ObservedHost
+from ...module_utils._core.model import Desired, ObservedHost
 from .messages import Message, PlanNote
 from .refusals import Refusal
 

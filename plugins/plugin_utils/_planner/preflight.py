@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._address import host_of
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._model import Desired, ObservedHost
+from ...module_utils._core.address import host_of
+from ...module_utils._core.model import Desired, ObservedHost
 from .adoption import start_hint
 from .data_directory import move_aside_hint
 from .matching import replace_option

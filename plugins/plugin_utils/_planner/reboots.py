@@ -16,7 +16,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import gate, listed_members
-from ...module_utils._model import Member, ObservedHost
+from ...module_utils._core.model import Member, ObservedHost
 from .cluster_identity import refuse_several_clusters
 from .refusals import PlanRefused, Refusals
 

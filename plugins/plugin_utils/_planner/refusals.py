@@ -13,8 +13,8 @@ import typing as t
 
 import yaml
 
-from ...module_utils._errors import Refused
-from ...module_utils._table import printable
+from ...module_utils._core.errors import Refused
+from ...module_utils._core.text import printable
 from .._desired.errors import filled
 
 

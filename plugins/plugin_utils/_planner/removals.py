@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._model import Desired, Member
+from ...module_utils._core.model import Desired, Member
 from .messages import Message, PlanNote, PlanWarning
 from .pending_changes import PendingChanges
 from .plan import Step, condition

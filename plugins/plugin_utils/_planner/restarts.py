@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.quorum import gate, tolerates_restart
-from ...module_utils._model import Desired, Member, ObservedHost
+from ...module_utils._core.model import Desired, Member, ObservedHost
 from .adoption import changes_in_effect
 from .draft import make_step
 from .forecast import Forecast

@@ -9,12 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._cluster.lineage import choose_token
 from ...module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
-from ...module_utils._errors import InvalidInput
-from ...module_utils._model import ObservedHost
-from ...module_utils._table import variable_option
-from ...module_utils._version import Version
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.lineage import choose_token
+from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.text import variable_option
+from ...module_utils._core.version import Version
 from .bootstrap import fresh_token
 from .data_directory import space_of
 from .draft import Draft

@@ -13,8 +13,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._identity import known_ids
-from ...module_utils._model import ObservedHost
+from ...module_utils._core.identity import known_ids
+from ...module_utils._core.model import ObservedHost
 
 # The ID and the peer URLs of a member.
 _Entry = t.Tuple[str, t.FrozenSet[str]]

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._instance.listen_addresses import (
+from ...module_utils._core.model import Desired, ObservedHost, Space, size_text
+from ...module_utils._core.settings.listen_addresses import (
     listen_addresses,
     port_conflicts,
     settings_with,
     unassigned_addresses,
 )
-from ...module_utils._instance.unit import conflicting_drop_ins
-from ...module_utils._model import Desired, ObservedHost, Space, size_text
+from ...module_utils._core.settings.unit import conflicting_drop_ins
 from .adoption import separate_config_dir
 from .data_directory import space_of
 from .messages import Message, PlanWarning

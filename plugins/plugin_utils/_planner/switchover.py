@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.health import health_of, obstacles
-from ...module_utils._model import Desired, Member
+from ...module_utils._core.model import Desired, Member
 from .draft import Draft
 from .forecast import Forecast
 from .matching import match_members

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._model import Desired
-from ...module_utils._table import aligned
+from ...module_utils._core.model import Desired
+from ...module_utils._core.text import aligned
 from .plan import Plan, Step
 
 _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}

@@ -9,9 +9,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._instance.listen_addresses import listen_addresses, unassigned_addresses
-from ...module_utils._model import Desired, ObservedData, ObservedHost
-from ...module_utils._version import Version
+from ...module_utils._core.model import Desired, ObservedData, ObservedHost
+from ...module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
+from ...module_utils._core.version import Version
 from .messages import Message, PlanNote, PlanWarning
 from .plan import condition
 from .refusals import Refusal

@@ -12,8 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Desired, ObservedData, ObservedHost
-from ...module_utils._version import Version
+from ...module_utils._core.model import Desired, ObservedData, ObservedHost
+from ...module_utils._core.version import Version
 from .._desired.member import ACCEPTS_NEWER_DATA
 
 # The oldest release that may be upgraded to each minor version.

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._model import Alarm, Desired, Member, ObservedHost, Status, leader_of
+from ...module_utils._core.model import Alarm, Desired, Member, ObservedHost, Status, leader_of
 from .plan import AbsentHost, PlanOptions, pending
 
 

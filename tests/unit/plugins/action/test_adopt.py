@@ -22,8 +22,8 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorum.etcd.plugins.action.adopt import ActionModule
-from ansible_collections.quorum.etcd.plugins.module_utils._model import encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import OBSERVED
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import OBSERVED
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import plain

@@ -22,12 +22,12 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import observe, plan, status
-from ansible_collections.quorum.etcd.plugins.module_utils._model import decode, encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import raw_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import decode, encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import raw_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import value_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._task_variables import value_of
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, run

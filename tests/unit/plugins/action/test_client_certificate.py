@@ -20,12 +20,12 @@ from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.action.client_certificate import ActionModule, check
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _owner
-from ansible_collections.quorum.etcd.plugins.plugin_utils._owner_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -268,7 +268,7 @@ def test_the_authority_of_the_cluster_in_the_inventory(application: Application,
     for name, address in (("etcd", "10.0.0.1"), ("etcd-2", "10.0.1.1")):
         directory = default.with_name(name)
         Directory(str(directory)).apply(Update("etcd"), NOW)
-        _owner.claim(str(directory), NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",)))
+        ownership.claim(str(directory), NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",)))
         authorities[address] = (directory / "ca.crt").read_text()
     application.authority = default
     for address, authority in authorities.items():

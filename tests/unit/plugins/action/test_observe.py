@@ -14,7 +14,7 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.observe import ActionModule
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
     ObservedHost,

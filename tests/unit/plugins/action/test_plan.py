@@ -28,8 +28,8 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.action import plan as action
 from ansible_collections.quorum.etcd.plugins.action import reboots
 from ansible_collections.quorum.etcd.plugins.action.status import statuses
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     Desired,
     ObservedBackup,
@@ -41,11 +41,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
 )
 from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec as member_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _cluster_plan, _clusters, _secured_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._cluster_plan import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import known_hosts, play_hosts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
     Members,
     collect_members,
@@ -62,10 +65,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import (
     without_completion,
     without_turns,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import known_hosts, play_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, World, make_desired, run
 
@@ -134,7 +135,7 @@ def variables(theirs: t.Mapping[str, t.Any], **lists: t.Sequence[str]) -> dict[s
 def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.Any) -> Run:
     """A run with these hosts of any clusters."""
     everyone = play_hosts(hosts, known)
-    errors = _clusters.errors_between(everyone)
+    errors = gather_clusters.errors_between(everyone)
     given: dict[str, t.Any] = {"operation": "converge", "other_hosts": (), "loader": DataLoader(), **options}
 
     def unexpected(*_arguments: str) -> t.NoReturn:
@@ -147,7 +148,7 @@ def gather(host: str, hosts: t.Sequence[str], known: t.Mapping[str, t.Any], *, r
     """What a run knows of the cluster of ``host``."""
     made = run_of(hosts, known)
     name = next(one.known.cluster for one in made.hosts if one.known.host == host)
-    return _clusters.gather(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
+    return gather_clusters.gather(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
 
 
 def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any) -> dict[str, t.Any]:
@@ -178,14 +179,14 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **specs)))
-    assert _cluster_plan.voters_after(cluster) == 2
+    assert plan_cluster.voters_after(cluster) == 2
     away = [
         AbsentHost("etcd4", "etcd4", "is unreachable", "ams"),
         AbsentHost("etcd5", "etcd5", "is unreachable", "fra"),
     ]
     sides = [dataclasses.replace(spec, datacenter="fra") for spec in cluster.specs]
     sides[2] = dataclasses.replace(sides[2], datacenter="ams", stands_by=True)
-    assert _cluster_plan.voters_after(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
+    assert plan_cluster.voters_after(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
 
 
 @pytest.mark.parametrize(
@@ -201,7 +202,7 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
 )
 def test_the_next_command_is_for_the_group_of_the_cluster(groups: dict[str, list[str]], option: str) -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    text = _cluster_plan.done_text(
+    text = plan_cluster.done_text(
         cluster, [desired_member(one) for one in cluster.specs], Plan("etcd", "bootstrap"), {"groups": groups}
     )
     assert text.endswith(f"ansible-playbook quorum.etcd.status{option}")
@@ -328,11 +329,11 @@ def test_a_failover_takes_the_data_of_the_cluster_that_is_named(
 ) -> None:
     """It is refused where hosts have data of several clusters, and says to name one. Backups would be late."""
     taken = mock.Mock(side_effect=InvalidInput("known"))
-    monkeypatch.setattr(_cluster_plan, "find_source", taken)
-    monkeypatch.setattr(_cluster_plan, "check_failover", lambda _specs: ())
+    monkeypatch.setattr(plan_cluster, "find_source", taken)
+    monkeypatch.setattr(plan_cluster, "check_failover", lambda _specs: ())
     known = variables(hostvars(observe(world()), **{host: {"restore": restore} for host in HOSTS}))
     with pytest.raises(InvalidInput, match="known"):
-        _cluster_plan.plan_cluster("etcd", run_of(HOSTS, known, operation="failover"))
+        plan_cluster.plan_cluster("etcd", run_of(HOSTS, known, operation="failover"))
     assert taken.call_args.args[0] == source
 
 
@@ -352,20 +353,20 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
     known = variables(theirs, active=everyone, everyone=everyone, batch=everyone)
     cluster, made = gather("etcd1", HOSTS, known), run_of(HOSTS, known)
     if not subject:
-        _cluster_plan.refuse_others(cluster, made)
+        plan_cluster.refuse_others(cluster, made)
         return
     with pytest.raises(InvalidInput, match=f"{subject}: .* restore b, etcd"):
-        _cluster_plan.refuse_others(cluster, made)
+        plan_cluster.refuse_others(cluster, made)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        _cluster_plan.refuse_others(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
+        plan_cluster.refuse_others(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
 
     tried(
-        "plugin_utils/_cluster_plan.py",
+        "plugin_utils/_pipeline/plan_cluster.py",
         "To restore only etcd, add --limit etcd1,etcd3.",
-        lambda: _cluster_plan.refuse_others(cluster, made),
+        lambda: plan_cluster.refuse_others(cluster, made),
         limit,
     )
 
@@ -373,9 +374,9 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
 def test_a_cluster_to_destroy_that_does_not_exist() -> None:
     def destroy(name: str) -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
-        _cluster_plan.refuse_unknown(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
+        plan_cluster.refuse_unknown(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
-    tried("plugin_utils/_cluster_plan.py", "Use etcd.", lambda: destroy("ectd"), lambda: destroy("etcd"))
+    tried("plugin_utils/_pipeline/plan_cluster.py", "Use etcd.", lambda: destroy("ectd"), lambda: destroy("etcd"))
 
 
 def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
@@ -398,13 +399,13 @@ def restoring(prefixes: t.Any) -> Cluster:
 def test_keys_that_begin_with_nothing_are_no_restore_of_everything(prefixes: t.Any) -> None:
     """As with -e etcd_restore_keys=$PREFIX, where the shell has no such variable."""
     with pytest.raises(InvalidInput, match=r"etcd_restore_keys: is empty"):
-        _cluster_plan.refuse_empty_keys(restoring(prefixes))
+        plan_cluster.refuse_empty_keys(restoring(prefixes))
     tried(
-        "plugin_utils/_cluster_plan.py",
+        "plugin_utils/_pipeline/plan_cluster.py",
         "Name what the keys begin with, such as /app/. To restore everything, leave it out.",
-        lambda: _cluster_plan.refuse_empty_keys(restoring(prefixes)),
-        lambda: _cluster_plan.refuse_empty_keys(restoring("/app/")),
-        lambda: _cluster_plan.refuse_empty_keys(restoring(None)),
+        lambda: plan_cluster.refuse_empty_keys(restoring(prefixes)),
+        lambda: plan_cluster.refuse_empty_keys(restoring("/app/")),
+        lambda: plan_cluster.refuse_empty_keys(restoring(None)),
     )
 
 
@@ -416,21 +417,21 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
     known = variables(theirs)
     cluster, everyone = gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts
     if not other:
-        _cluster_plan.refuse_shared_names(cluster, everyone)
+        plan_cluster.refuse_shared_names(cluster, everyone)
         return
     with pytest.raises(InvalidInput, match=f"etcd_{field}_members: etcd1 is a member of .* etcd and b.*--limit etcd1"):
-        _cluster_plan.refuse_shared_names(cluster, everyone)
+        plan_cluster.refuse_shared_names(cluster, everyone)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         theirs["etcd2"] = {"etcd_cluster_name": "b", "etcd_name": "etcd1"}
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        _cluster_plan.refuse_shared_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
+        plan_cluster.refuse_shared_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
 
     tried(
-        "plugin_utils/_cluster_plan.py",
+        "plugin_utils/_pipeline/plan_cluster.py",
         "To name only the one of etcd, add --limit etcd1,etcd3.",
-        lambda: _cluster_plan.refuse_shared_names(cluster, everyone),
+        lambda: plan_cluster.refuse_shared_names(cluster, everyone),
         limit,
     )
 
@@ -461,9 +462,9 @@ def test_members_of_other_plays_count_for_replacements() -> None:
     theirs = hostvars(observe(world()), etcd1={"replace": ["node7"]})
     theirs.update(other1={"etcd_name": "node7"}, other2={})
     made = run_of(HOSTS, variables(theirs), other_hosts=("other1", "other2"))
-    assert _cluster_plan.elsewhere(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
+    assert plan_cluster.elsewhere(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    assert _cluster_plan.elsewhere(cluster, made) == ()
+    assert plan_cluster.elsewhere(cluster, made) == ()
 
 
 def test_a_host_must_be_one_of_those_planned_for() -> None:
@@ -940,7 +941,7 @@ def test_a_mistake_in_one_cluster_ends_no_other(monkeypatch: pytest.MonkeyPatch,
                 raise KeyError("nothing")
             return made(cluster, *arguments, **options)
 
-        monkeypatch.setattr(_cluster_plan, "prepare_tls", prepare_tls)
+        monkeypatch.setattr(plan_cluster, "prepare_tls", prepare_tls)
     result = act(HOSTS, known)
     assert not result.get("failed")
     assert [result["hosts"][host].get("kind") for host in HOSTS] == ["bootstrap", "bootstrap", None]

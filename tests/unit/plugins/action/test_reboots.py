@@ -12,14 +12,14 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action import reboots
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import system as _system
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
     ObservedHost,
     ObservedService,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import KnownHost, PlayHost
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import system as _system
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 
 HERE, ELSEWHERE = "own boot", "another boot"
 UNMANAGED, WRITTEN = ObservedFiles(), ObservedFiles(environment={})

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action import release
-from ansible_collections.quorum.etcd.plugins.module_utils._install.desired import desired_release
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import desired_release
 
 AMD64 = "ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5"
 OWN = "0" * 64

@@ -23,9 +23,12 @@ from ansible.parsing.dataloader import DataLoader
 from jinja2.nativetypes import NativeEnvironment
 
 from ansible_collections.quorum.etcd.plugins.action import remedy as action
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.decide import remedies
-from ansible_collections.quorum.etcd.plugins.plugin_utils._remedies.inventory import Inventory, users_environment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import remedies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import (
+    Inventory,
+    users_environment,
+)
 
 ROOT = Path(__file__).resolve().parents[4]
 RULEBOOK = ROOT / "extensions" / "eda" / "rulebooks" / "alerts.yml"

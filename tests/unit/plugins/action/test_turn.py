@@ -12,12 +12,17 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule, timing_of
-from ansible_collections.quorum.etcd.plugins.module_utils._model import encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import rescued_failure
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
+    CLIENTS,
+    PEERS,
+    Directory,
+    Update,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import make_key
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, PEERS, Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._turn import Timing
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 

@@ -16,7 +16,7 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, lost_tags
-from ansible_collections.quorum.etcd.plugins.plugin_utils._arguments import lacks_facts, problems
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import lacks_facts, problems
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.roles import variables
 

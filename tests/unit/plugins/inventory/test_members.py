@@ -18,7 +18,7 @@ from ansible.plugins.loader import inventory_loader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
 
 TEMPLATE = "{{ 7 * 7 }}"

@@ -13,7 +13,7 @@ from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
 
 Lookup = t.Callable[..., t.List[t.Any]]

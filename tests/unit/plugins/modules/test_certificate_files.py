@@ -12,9 +12,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import make_authority, to_pem
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
+    make_authority,
+    to_pem,
+)
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -17,10 +17,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.certificates import Reader, observed_certificates
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certificates import (
+    Reader,
+    observed_certificates,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -128,7 +131,7 @@ def test_a_link_in_the_name_of_a_file_is_refused(call: Call, tmp_path: Path) -> 
         return write()
 
     tried(
-        "module_utils/_instance/key_directory.py",
+        "module_utils/_instance/tls/key_directory.py",
         "Remove the link, or use the path of the directory itself.",
         write,
         without_link,
@@ -158,7 +161,7 @@ def test_a_key_that_was_moved_into_place_is_not_given_away(call: Call, tmp_path:
         return call(path, keys=["client"])
 
     tried(
-        "module_utils/_instance/key_directory.py",
+        "module_utils/_instance/tls/key_directory.py",
         "If it is this application's file, remove it, and run again to get a new one.",
         lambda: call(path, keys=["client"]),
         without_key,

@@ -10,11 +10,11 @@ import typing as t
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.plugins.module_utils import _waiting
 from ansible_collections.quorum.etcd.plugins.module_utils._client import cluster as _cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import cluster_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTime
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -72,7 +72,7 @@ def test_a_wait_that_ends_in_time(cluster: FakeCluster, monkeypatch: pytest.Monk
         cluster.members["n3"].up = clock.now == 3 * cluster_info.PAUSE
 
     clock = FakeTime(start)
-    monkeypatch.setattr(_waiting, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     assert cluster_info.gather(cluster_client.observe, "complete", 60)["complete"]
     assert clock.now == 3 * cluster_info.PAUSE
@@ -87,7 +87,7 @@ def test_a_wait_that_does_not(
     for name in ("n2", "n3"):
         cluster.members[name].up = False
     clock = FakeTime()
-    monkeypatch.setattr(_waiting, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     with pytest.raises(QuorumError, match=reported) as failed:
         cluster_info.gather(cluster_client.observe, wait_for, 2)
@@ -98,7 +98,7 @@ def test_a_wait_that_does_not(
 
 def test_an_error(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     tried(
-        "module_utils/_argspec.py",
+        "module_utils/_module_support/argspec.py",
         "Use the ID that the module quorum.etcd.cluster_info returns.",
         lambda: call(capfd, cluster_id="etcd"),
         lambda: call(capfd, cluster_id=call(capfd)["cluster_id"]),

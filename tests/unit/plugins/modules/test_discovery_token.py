@@ -149,7 +149,7 @@ def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> Non
         lambda: call(size=1),
     )
     tried(
-        "module_utils/_address.py",
+        "module_utils/_core/address.py",
         "Use up to 128 letters, digits, dots, - and _, beginning with a letter or digit.",
         lambda: call(size=3, token="a" * 129),
         lambda: call(size=3, token="A-1._" + "a" * 123),
@@ -167,7 +167,7 @@ def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> Non
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),
     )
     tried(
-        "module_utils/_address.py",
+        "module_utils/_core/address.py",
         "Use http://HOST:PORT for a registry, http://HOST:PORT/PATH/TOKEN for a token.",
         lambda: call(size=3, protocol="public", endpoints="service.example"),
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),

@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.etcd.plugins.module_utils._dns import dedicated as _dedicated
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import firewall
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import firewall
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 

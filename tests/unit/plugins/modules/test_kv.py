@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import to_bytes
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
 from ansible_collections.quorum.etcd.plugins.modules import kv, kv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args

@@ -11,8 +11,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import past_changes
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import past_changes
 from ansible_collections.quorum.etcd.plugins.modules import member
 
 

@@ -10,8 +10,8 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.disk_latency import WriteTimes
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.progress import ProcessorTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import ProcessorTimes
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried

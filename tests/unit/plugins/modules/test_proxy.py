@@ -9,8 +9,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import stateless
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import stateless
 from ansible_collections.quorum.etcd.plugins.modules import proxy
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 

@@ -16,7 +16,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments._background import ModuleDocFragment
-from ansible_collections.quorum.etcd.plugins.module_utils._install.desired import arch_of
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import arch_of
 from ansible_collections.quorum.etcd.plugins.modules import release
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 

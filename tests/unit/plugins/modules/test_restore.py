@@ -18,17 +18,17 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils import _restore
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.candidates import Candidate
-from ansible_collections.quorum.etcd.plugins.module_utils._archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._duration import moment_of
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unauthenticated
-from ansible_collections.quorum.etcd.plugins.module_utils._files import held
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Space
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.candidates import Candidate
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import moment_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
 from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -130,7 +130,7 @@ def test_a_snapshot_of_unknown_size_must_fit_the_quota() -> None:
     """The size of one in a repository is only known once it is there."""
     _restore.verify_quota(Space(3 << 30, 4 << 30))
     tried(
-        "module_utils/_restore.py",
+        "module_utils/_backup/restore.py",
         "Set quota-backend-bytes in etcd_settings to 3222798337 at least.",
         lambda: _restore.verify_quota(Space(3 << 30, 0)),
         lambda: _restore.verify_quota(Space(3 << 30, 3222798337)),
@@ -146,7 +146,7 @@ def test_without_space_nothing_is_prepared(tmp_path: Path, monkeypatch: pytest.M
         _restore.verify_space(str(tmp_path / "etcd"), 4096)
 
     tried(
-        "module_utils/_files.py",
+        "module_utils/_machine/files.py",
         "Free space there.",
         lambda: _restore.verify_space(str(tmp_path / "etcd"), 4096),
         mend,
@@ -160,7 +160,7 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
         os.mkdir(datadir.beside(data))
         assert _restore.place(data, "", 5.0) == [f"restore {data}"]
 
-    tried("module_utils/_restore.py", "Run again.", lambda: _restore.place(data, "", 5.0), run_again)
+    tried("module_utils/_backup/restore.py", "Run again.", lambda: _restore.place(data, "", 5.0), run_again)
 
 
 def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -175,7 +175,7 @@ def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch
         _restore._copy(str(tmp_path), str(tmp_path / "member" / "wal"), str(tmp_path / "copy"))
 
     tried(
-        "module_utils/_restore.py",
+        "module_utils/_backup/restore.py",
         "Stop the servers (quorum.etcd.stop).",
         lambda: copy(time.time()),
         lambda: copy(time.time() - 60),
@@ -191,7 +191,7 @@ def test_members_that_were_restored_from_different_data() -> None:
             client.hash_kv.return_value = (found, 1)
         return _restore.verify_cluster(clients, time, 1.0)
 
-    tried("module_utils/_restore.py", "Restore again.", lambda: verify(7, 8), lambda: verify(7, 7))
+    tried("module_utils/_backup/restore.py", "Restore again.", lambda: verify(7, 8), lambda: verify(7, 7))
 
 
 def test_what_a_killed_restore_leaves_is_removed(tmp_path: Path) -> None:

@@ -15,16 +15,16 @@ from unittest import mock
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import DIGEST
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     ObservedData,
     ObservedFiles,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import server

@@ -14,16 +14,16 @@ import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.etcd.plugins.module_utils._finding import ObservedPerformance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import unresponsive
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPerformance
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedProcess,
     ObservedService,
     decode,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import unresponsive
 from ansible_collections.quorum.etcd.plugins.modules import server_info
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 

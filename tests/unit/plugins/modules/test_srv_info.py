@@ -9,9 +9,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils import _waiting
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver import Answer
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeTime
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -115,7 +115,7 @@ def test_wrong_options(capfd: pytest.CaptureFixture[str], params: dict[str, t.An
 
 def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
-    monkeypatch.setattr(_waiting, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
     assert srv_info.gather(lambda: results.pop(0), 10) == {"ok": True}
     assert clock.now == srv_info.PAUSE
@@ -123,7 +123,7 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
 
 def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
     clock = FakeTime()
-    monkeypatch.setattr(_waiting, "time", clock)
+    monkeypatch.setattr(waiting, "time", clock)
     with pytest.raises(QuorumError, match=r"The DNS records of d are not correct\. a") as caught:
         srv_info.gather(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)
     assert clock.now == 2

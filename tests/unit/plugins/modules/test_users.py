@@ -47,13 +47,13 @@ def call(cluster: ClusterWithUsers, capfd: pytest.CaptureFixture[str]) -> Call:
 
 def test_what_a_user_needs(call: Call) -> None:
     tried(
-        "module_utils/_argspec.py",
+        "module_utils/_module_support/argspec.py",
         "Set login_password.",
         lambda: call(user, name="admin", login_user="root", password="secret"),
         lambda: call(user, name="admin", login_user="root", password="secret", login_password="secret"),
     )
     tried(
-        "module_utils/_users/changes.py",
+        "module_utils/_cluster/users/changes.py",
         "Set password or no_password.",
         lambda: call(user, name="a", **ROOT),
         lambda: call(user, name="a", **ROOT, password="p"),
@@ -81,26 +81,26 @@ def test_roles_of_a_user(call: Call, cluster: ClusterWithUsers) -> None:
         return call(user, name="web", **ROOT, password="p", roles=["app", "web"])
 
     tried(
-        "module_utils/_users/accounts.py",
+        "module_utils/_cluster/users/accounts.py",
         "Create it first.",
         lambda: call(user, name="web", **ROOT, password="p", roles=["app", "web"]),
         with_role,
     )
     tried(
-        "module_utils/_users/changes.py",
+        "module_utils/_cluster/users/changes.py",
         "Name all its roles, without append: app, web.",
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app"], append=True),
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app", "web"]),
     )
     assert (cluster.accounts["web"].password, cluster.accounts["web"].roles) == (None, ["app", "web"])
     tried(
-        "module_utils/_users/accounts.py",
+        "module_utils/_cluster/users/accounts.py",
         "Leave its role and its way to log in as they are.",
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app", "root"]),
     )
     tried(
-        "module_utils/_users/accounts.py",
+        "module_utils/_cluster/users/accounts.py",
         "Leave its role and its way to log in as they are, or log in as another user.",
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app", "root"]),
@@ -173,7 +173,7 @@ def test_authentication_is_enabled(call: Call, cluster: ClusterWithUsers) -> Non
     )
     cluster.switch(on=False)
     tried(
-        "module_utils/_users/accounts.py",
+        "module_utils/_cluster/users/accounts.py",
         "Something else may have changed it at the same time: run again.",
         changed_by_another,
         again,

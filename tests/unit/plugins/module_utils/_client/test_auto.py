@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import auto as
 from ansible_collections.quorum.etcd.plugins.module_utils._client.auto import AutoTransport, check_certificate
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, LibraryMissing
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     NotFound,
     Rejected,

@@ -15,8 +15,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import client 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint, on_any
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, NotFound, OtherCluster, Rejected
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm, Member, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    InvalidInput,
+    NotFound,
+    OtherCluster,
+    Rejected,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member, Versions
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -16,14 +16,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
     check_endpoints,
     on_any,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ForVoters,
     InvalidInput,
     Unauthenticated,
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
 
 

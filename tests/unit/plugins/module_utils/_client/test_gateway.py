@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import
     path_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     ForVoters,
     InvalidInput,

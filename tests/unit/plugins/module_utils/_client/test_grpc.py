@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import failure_of
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, LibraryMissing
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     ForVoters,
     NoSpace,

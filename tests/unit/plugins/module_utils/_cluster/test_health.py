@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import
     obstacles,
     successor,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, QuorumError, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import CALL, KEY, RENEW, TTL, Lock
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unauthenticated, Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated, Unreachable
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
 
 

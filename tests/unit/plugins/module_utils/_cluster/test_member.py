@@ -19,13 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import member as _member
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member import MemberResult, reconcile
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step import DesiredMember
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     PermissionDenied,
     Refused,
     Unauthenticated,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
 from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, tried

@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import quorum as membership
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member, ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint
 
 
 def voters(*names: str, learners: t.Sequence[str] = ()) -> list[Member]:

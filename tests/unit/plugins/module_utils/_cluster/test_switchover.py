@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover as _switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover, VoteChange, next_change
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried

@@ -10,9 +10,14 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import cluster_version
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.version import VersionChange
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, Rejected, Unauthenticated, Unreachable
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedEndpoint, Status, Versions
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    Refused,
+    Rejected,
+    Unauthenticated,
+    Unreachable,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, Status, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, tried
 
 LIMIT = 30.0

@@ -12,8 +12,8 @@ import urllib.error
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Unauthenticated, Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import UrlHttp
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ClientError, Unauthenticated, Unreachable
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 

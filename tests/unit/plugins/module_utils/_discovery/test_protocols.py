@@ -9,10 +9,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import environment, registry_at
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 
 

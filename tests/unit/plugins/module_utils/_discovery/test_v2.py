@@ -11,10 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3Registry
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import Registration, make, observe, remove
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import PublicRegistry, V2Registry
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     InvalidInput,
     NotFound,
@@ -25,6 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     Unavailable,
     Unreachable,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3Registry
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import Registration, make, observe, remove
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import PublicRegistry, V2Registry
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
     IDS,
     REGISTRY,

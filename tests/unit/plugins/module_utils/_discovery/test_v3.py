@@ -10,6 +10,12 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    InvalidInput,
+    PermissionDenied,
+    Refused,
+    Unreachable,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3Registry
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import (
     Registration,
@@ -18,12 +24,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry im
     make,
     observe,
     remove,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
-    InvalidInput,
-    PermissionDenied,
-    Refused,
-    Unreachable,
 )
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport

@@ -11,13 +11,13 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import launcher
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import drain
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool.member import (
     Outcome,
     change_state,
     read_connection,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import away
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -28,7 +28,7 @@ class Machine:
         self.root = root
         self.needed = ""
         self.interrupted = ""
-        monkeypatch.setattr(away, "LINK", str(root / "etcd-away"))
+        monkeypatch.setattr(launcher, "LINK", str(root / "etcd-away"))
         monkeypatch.setattr(drain, "change_state", self._change_state)
         monkeypatch.setenv("PATH", f"{root}:{os.environ['PATH']}")
         (root / "systemctl").write_text(
@@ -38,8 +38,8 @@ class Machine:
         (root / "systemctl").chmod(0o755)
         for service in ("etcd", "second"):
             (root / service).mkdir()
-            (root / service / away.OPTIONS).write_text("{}")
-            (root / away.name_of(service)).symlink_to(root / service / away.COMMAND)
+            (root / service / launcher.OPTIONS).write_text("{}")
+            (root / launcher.name_of(service)).symlink_to(root / service / launcher.COMMAND)
 
     def _change_state(self, config_dir: str, state: str, wait_seconds: float) -> Outcome:
         service = os.path.basename(config_dir)
@@ -112,7 +112,7 @@ def test_only_the_command_of_the_previous_release_gets_an_answer(
 
 
 def test_damaged_options_are_an_error_of_that_instance_only(tmp_path: Path) -> None:
-    (tmp_path / away.OPTIONS).write_text("{")
+    (tmp_path / launcher.OPTIONS).write_text("{")
     assert "JSONDecodeError" in change_state(str(tmp_path), "away", 1).error
 
 

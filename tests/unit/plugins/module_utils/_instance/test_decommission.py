@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import decommission, stop
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedService
 
 
 class FakeService:

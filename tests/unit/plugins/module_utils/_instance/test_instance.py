@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, files_of, service_of
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -17,28 +17,11 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import DataError, InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance as _instance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe as _observe
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import policy as _policy
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import relocation as _relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.adoptable import AdoptableService
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
-    DesiredServer,
-    Instance,
-    connector,
-    places_of_data,
-    service_of,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupPlace, observe
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.procfile import ProcfileService
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.systemd import SystemdService
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import DIGEST
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Keeper,
     Listener,
     ObservedData,
@@ -52,7 +35,24 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     decode,
     encode,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance as _instance
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe as _observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
+    DesiredServer,
+    Instance,
+    connector,
+    places_of_data,
+    service_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupPlace, observe
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import policy as _policy
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 
 

@@ -10,12 +10,9 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Unreachable
-from ansible_collections.quorum.etcd.plugins.module_utils._finding import ObservedPerformance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import WINDOW, measure
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.service import Service
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPerformance
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedEndpoint,
     ObservedFiles,
@@ -24,6 +21,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedService,
     ObservedSystem,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service import Service
+from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import WINDOW, measure
 
 NOW = 1_790_000_000.0
 HOST = ObservedHost(

@@ -9,8 +9,9 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
@@ -18,8 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
     instance_that_runs,
     running_servers,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.systemd import SystemdService
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 
 
 @pytest.mark.parametrize(

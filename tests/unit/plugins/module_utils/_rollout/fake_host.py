@@ -10,8 +10,7 @@ import dataclasses
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._envfile import parse
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
     ForVoters,
     InvalidInput,
@@ -19,12 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     Rejected,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import environment as _environment
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.containers import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.keepers import Keepers
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     Keeper,
     Listener,
@@ -37,8 +31,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Status,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings import environment as _environment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import Keepers
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 
 ME, B, C = "a1", "b2", "c3"

@@ -12,8 +12,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import NoSpace, Refused, ServerFailed, Unauthenticated
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    NoSpace,
+    Refused,
+    ServerFailed,
+    Unauthenticated,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Keeper,
     ObservedData,
     ObservedEndpoint,

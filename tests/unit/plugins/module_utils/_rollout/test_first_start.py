@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed, ServiceError
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     BOOTSTRAP,
     ME,

@@ -9,8 +9,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member, ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import gate
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Handover
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (

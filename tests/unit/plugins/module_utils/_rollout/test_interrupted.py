@@ -10,8 +10,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (

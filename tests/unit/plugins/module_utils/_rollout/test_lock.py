@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
     NoSpace,
     PermissionDenied,
@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
     Unauthenticated,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member, ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,

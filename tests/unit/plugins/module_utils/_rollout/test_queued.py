@@ -12,10 +12,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import stop
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     Host,

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     APPLIED,
     B,

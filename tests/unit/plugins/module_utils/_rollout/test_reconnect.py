@@ -14,10 +14,10 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import distinct, places, reconnect
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._snapshot.programs import Programs
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Clock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.containers import Programs
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import note_change
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Listener
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,

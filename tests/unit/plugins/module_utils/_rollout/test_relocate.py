@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import relocation
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper, ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Handover
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate

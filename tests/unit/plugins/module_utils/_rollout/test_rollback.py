@@ -9,14 +9,14 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     DataError,
     InvalidInput,
     ServerFailed,
     ServiceError,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,

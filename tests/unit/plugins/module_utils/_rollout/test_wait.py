@@ -11,9 +11,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused, ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.catching_up import Usage
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedProcess, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedProcess, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.catching_up import Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import wait
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (

@@ -9,10 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._address import bracketed
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import variable_of
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.surroundings import of_unit
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.address import bracketed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Member,
     ObservedData,
     ObservedEndpoint,
@@ -25,6 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Status,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import of_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 
 

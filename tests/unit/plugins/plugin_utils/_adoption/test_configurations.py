@@ -12,10 +12,13 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.config_file import parse_file
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.contained import seen_from_host, volume_of
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import parse_flags
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.config_file import parse_file
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.container_mappings import (
+    seen_from_host,
+    volume_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import parse_flags
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import hidden_directory

@@ -10,7 +10,7 @@ import typing as t
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Keeper, ObservedHost, ObservedPath
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedHost, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
     ObservedServer,

@@ -11,7 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedEndpoint, ObservedPath
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (

@@ -12,8 +12,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._duration import duration_text, seconds_of
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text, seconds_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
     calendar,
     check_backup,

@@ -10,8 +10,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import digest
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, serving, with_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of, unit_text

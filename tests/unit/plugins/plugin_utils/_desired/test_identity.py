@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, identity_of
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 

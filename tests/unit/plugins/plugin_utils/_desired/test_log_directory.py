@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.owner import Owner
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import _make_log_dir
 
 

@@ -9,7 +9,7 @@ import random
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedHost, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member, with_newer_data
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions

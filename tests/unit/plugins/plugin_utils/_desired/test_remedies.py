@@ -29,9 +29,18 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from jinja2.nativetypes import NativeEnvironment
 
 from ansible_collections.quorum.etcd.plugins.action import reboots, remedy
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedBackup, ObservedFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFiles
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import refuse_free
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
+    KINDS,
+    Directory,
+    Update,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_own
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_timers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
@@ -42,25 +51,24 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_clus
     check_steps,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._hosts import KnownHost, PlayHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._restore_source import find_source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._task_variables import refuse_free
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own import check_own
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_reboots as machines
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_turn as turns
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils import test_restore_source as backups
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import test_own as own
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.test_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import test_own as own
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
     CA,
     IDENTIFIER,
     authority_of_openssl,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.test_secure import NOW, YEAR, Cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
+    NOW,
+    YEAR,
+    Cluster,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import test_restore_source as backups
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
 

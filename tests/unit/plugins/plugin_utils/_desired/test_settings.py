@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settings_table as _settings_table
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_checks import _CHECKS, OWNED
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate

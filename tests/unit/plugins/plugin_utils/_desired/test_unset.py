@@ -10,13 +10,13 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFiles,
     ObservedHost,
     ObservedRelease,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import (
     joining_address,
     unset_address,

@@ -10,7 +10,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import (
     check,
     check_clusters,

@@ -10,8 +10,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.etcd.plugins.module_utils._envfile import parse, render_quoted
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.unit import DIGEST, digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse, render_quoted
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST, digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import own_settings, peer_url

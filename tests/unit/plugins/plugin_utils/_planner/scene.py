@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member, ObservedEndpoint, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
     Plan,

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, moved, order, step_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
 

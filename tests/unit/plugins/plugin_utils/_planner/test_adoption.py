@@ -10,8 +10,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import foreign
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     DataMove,
     Keeper,
@@ -23,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     Status,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
@@ -197,14 +197,14 @@ def test_a_member_that_another_program_contains() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
-    scene.change(2, process=dataclasses.replace(process, keeper=foreign._owner("k3s")))
+    scene.change(2, process=dataclasses.replace(process, keeper=other_services._owner("k3s")))
 
     def leave_out() -> None:
         del scene.desired[1], scene.observed["etcd2"]
         scene.plan()
 
     tried(
-        "module_utils/_instance/foreign.py",
+        "module_utils/_unmanaged/other_services.py",
         "Leave it to that, and its host out of the group etcd.",
         scene.plan,
         leave_out,

@@ -9,9 +9,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._address import check_token
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import member_id, parse_initial_cluster
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Listener
+from ansible_collections.quorum.etcd.plugins.module_utils._core.address import check_token
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.bootstrap import fresh_token
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (

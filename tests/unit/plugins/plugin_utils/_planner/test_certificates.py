@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import step_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import step_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn, with_certificates
 
 HOSTS = ("etcd1", "etcd2", "etcd3")

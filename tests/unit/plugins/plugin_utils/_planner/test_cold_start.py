@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import DataMove, Member, ObservedEndpoint, Status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove, Member, ObservedEndpoint, Status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     ELSEWHERE,
     OPTIONS,

@@ -15,14 +15,14 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lineage
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired
+from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, with_roles
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import SURVIVORS, find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
-from ansible_collections.quorum.etcd.plugins.plugin_utils._restore_source import SURVIVORS, find_source
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (

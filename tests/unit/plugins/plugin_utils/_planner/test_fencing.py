@@ -10,12 +10,12 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._model import FenceRecord, ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.fencing import find_latest_id, find_lost_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._status.status import cluster_status
-from ansible_collections.quorum.etcd.plugins.plugin_utils._status.table import table
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,

@@ -13,6 +13,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import restore, restore_keys, usage_info
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Call, Timing, outcome, take_turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
     RESTORE_KEYS,
@@ -22,7 +23,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     Step,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._turn import Call, Timing, outcome, take_turn
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 

@@ -10,7 +10,12 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import parse_initial_cluster
-from ansible_collections.quorum.etcd.plugins.module_utils._model import DataMove, Member, ObservedEndpoint, Versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    DataMove,
+    Member,
+    ObservedEndpoint,
+    Versions,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     ELSEWHERE,
     OPTIONS,

@@ -10,7 +10,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import DataMove
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OLD,
     OPTIONS,

@@ -12,9 +12,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
-from ansible_collections.quorum.etcd.plugins.module_utils._identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Alarm
-from ansible_collections.quorum.etcd.plugins.plugin_utils._host_plan import step_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import step_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DEFRAGMENT,
@@ -25,7 +26,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Source,
     decommissioned,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._turn import Timing, take_turn
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 

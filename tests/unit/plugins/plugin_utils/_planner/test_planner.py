@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     member_id,
     parse_initial_cluster,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     DataMove,
     Desired,
     ObservedData,

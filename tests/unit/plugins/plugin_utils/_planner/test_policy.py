@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedPolicy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedPolicy
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
 SHARED = ObservedPolicy({}, ("postgresql",))

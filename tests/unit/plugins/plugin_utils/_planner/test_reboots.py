@@ -11,7 +11,7 @@ import random
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Member,
     ObservedData,
     ObservedEndpoint,

@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals, texts
 
 ROOT = Path(__file__).resolve().parents[5]
-PLACES = ("action", "plugin_utils", "plugin_utils/_planner", "plugin_utils/_tls", "plugin_utils/_adoption")
-SOURCES = [path for place in PLACES for path in sorted((ROOT / "plugins" / place).glob("*.py"))]
+PLACES = ("action", "plugin_utils")
+SOURCES = [path for place in PLACES for path in sorted((ROOT / "plugins" / place).rglob("*.py"))]
 # What each refusal of a change of version gets (version_checks.check_version_changes).
 VERSIONS = {"before", "after", "old", "new"}
 

@@ -18,8 +18,7 @@ from types import MappingProxyType
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.flags import variable_of
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,
     Keeper,
@@ -30,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._model import (
     ObservedRelease,
     UnsafePath,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.reboots import plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.steps import plan_steps
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner import test_reboots as machines
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (

@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import DataMove, Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove, Member
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OLD,
     OPTIONS,

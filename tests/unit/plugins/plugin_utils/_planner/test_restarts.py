@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     Member,
     ObservedEndpoint,

@@ -10,10 +10,10 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.split import label_clusters
-from ansible_collections.quorum.etcd.plugins.plugin_utils._status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
 
 DEFAULT_CLUSTER, DEFAULT_MEMBER = "cdf818194e3a8c32", "8e9e05c52164694d"

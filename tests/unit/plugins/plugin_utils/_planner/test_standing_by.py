@@ -12,7 +12,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Desired
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, SWITCHOVER, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run

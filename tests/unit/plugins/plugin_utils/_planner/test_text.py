@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import Change
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, Step, Turn, plan_text
 
 COUNT = Change("ETCD_SNAPSHOT_COUNT", None, "5")

@@ -9,8 +9,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._model import ObservedData
-from ansible_collections.quorum.etcd.plugins.module_utils._version import Version
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.versions import (
     AgreedVersions,
     VersionPath,

@@ -1,0 +1,336 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read who changed what from the archived log of a member.
+
+A temporary server applies the log to an earlier snapshot, in portions, as for a restore. It keeps all revisions of a
+portion, and logs the requests that it refuses, as the members did. After each portion, the requests are compared with
+the revisions. Nothing is asked of the cluster.
+"""
+
+from __future__ import annotations
+
+import bisect
+import collections
+import contextlib
+import dataclasses
+import heapq
+import itertools
+import json
+import os
+import re
+import typing as t
+
+from ..._core.text import key_text
+from ..._data_directory.bolt import Database
+from ..._data_directory.revisions import KeyRevision, revisions
+from ..._data_directory.wal_record import Fields, number
+from ..._data_directory.wal_tail import adapted
+from ..point_in_time import Replay
+from ..snapshot.binaries import Programs
+from ..snapshot.unprivileged import scratch_directory
+from ..wal_archive.pieces import Content, Piece, committed, raft_index
+from ..wal_archive.replay import applied, begin, lay_out
+from .applied import Access, Membership, State, done_by, is_decided
+from .join import Made, before, joined, keep_leases, writes
+from .parts import Part
+from .requests import KEYS, OF_KEYS, PUBLISHED, Request, Write, compacted_before, described, named_in, request_of
+
+_REFUSED = re.compile(r'"ts":"([^".]+).*"failed to apply request".*?\bID:\s*(\d+)')
+_LOOK = 0.1  # seconds between two looks at the log; a change has the time of the one before it
+_MOST_LOGGED = 100  # messages of a kind in a second; etcd leaves out most of the others
+
+
+@dataclasses.dataclass(frozen=True)
+class Wanted:
+    """Times are in seconds since the epoch. ``prefixes`` are what the names of keys begin with.
+
+    Of more changes than ``limit``, the last ones count, or with ``oldest`` the first ones.
+    """
+
+    since: float
+    until: float
+    prefixes: tuple[bytes, ...] = (b"",)
+    user: str = ""
+    kinds: tuple[str, ...] = (KEYS,)
+    values: bool = False
+    limit: int = 100
+    oldest: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class KeyChange:
+    """Sizes are those of values in bytes, ``None`` without the key. Values are only read if they are wanted."""
+
+    key: str
+    action: str
+    size: int | None
+    former_size: int | None
+    value: str | None = None
+    former_value: str | None = None
+
+
+@dataclasses.dataclass(frozen=True)
+class Effect:
+    """What one request did.
+
+    It was in the log at ``time``, and perhaps earlier if that is not ``exact``. ``users`` and ``members`` are several
+    if more than one request can have made it. ``key_changes`` are the first of ``count``, and the names of all keys
+    begin with ``prefix``.
+    ``entry`` is the ID of the cluster and the index of the request, empty if it can be one of different times.
+    ``certain``: etcd has not refused it.
+    """
+
+    kind: str
+    revision: int
+    time: float
+    exact: bool
+    entry: str
+    users: tuple[str, ...]
+    members: tuple[str, ...]
+    text: str = ""
+    lease_ended: bool = False
+    certain: bool = True
+    prefix: str = ""
+    count: int = 0
+    key_changes: tuple[KeyChange, ...] = ()
+
+
+class Refusals(t.NamedTuple):
+    """The IDs of requests that a server has refused. ``complete``: there are no others."""
+
+    ids: t.AbstractSet[int]
+    complete: bool
+
+    @classmethod
+    def of(cls, log: t.Iterable[str]) -> Refusals:
+        """From the server's log. Any second of its own can be in two of the clock."""
+        found = [match.groups() for match in map(_REFUSED.search, log) if match]
+        most = max(collections.Counter(second for second, _id in found).values(), default=0)
+        return cls({int(refused) for _second, refused in found}, 2 * most < _MOST_LOGGED)
+
+
+class _Event(t.NamedTuple):
+    """``write`` is ``None`` for what is no key. ``requests`` are those that can have made it. ``certain``: etcd has not
+    refused them.
+    """
+
+    entry: int
+    requests: tuple[Request, ...]
+    write: Write | None
+    kind: str = KEYS
+    text: str = ""
+    certain: bool = True
+
+
+class _Time(t.NamedTuple):
+    """When the log reached an index. ``exact``: it was looked at shortly before."""
+
+    last: int
+    moment: float
+    exact: bool
+
+
+class _Portion:
+    """The requests in a portion of the log, and when they were there."""
+
+    def __init__(self, part: Part, index: int, revision: int) -> None:
+        self.requests: list[Request] = []
+        self.names: dict[str, str] = {}  # of members by ID
+        self.cluster_id = part.replay.base.cluster_id
+        self._begun, self._index, self._revision = part.begun, index, revision
+        self._times: list[_Time] = []
+
+    def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
+        """Note the requests. Compactions of this portion's revisions are left out."""
+        while content.first and self._times and self._times[-1].last >= content.first:
+            self._times.pop()
+        for moment, last in content.moments:
+            exact = moment > self._begun and moment >= content.timed_from
+            self._times.append(_Time(last, max(moment, content.timed_from), exact))
+        return adapted(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
+
+    def _keeps(self, entry: Fields) -> bool:
+        index = number(entry.get(3))
+        while index and self.requests and self.requests[-1].entry >= index:
+            self.requests.pop()  # a new leader has replaced it
+        request = request_of(entry) if index > self._index else None
+        if request is not None:
+            self.requests.append(request)
+        if request is None or request.field in (0, PUBLISHED):
+            member, name = named_in(entry)
+            self.names.update({member: name} if name else {})  # its removal does not name it
+        return request is None or compacted_before(request) <= self._revision
+
+    def time_of(self, index: int) -> _Time:
+        place = bisect.bisect_left(self._times, (index,))
+        return self._times[min(place, len(self._times) - 1)]
+
+
+class Reader:
+    """Collects the changes that are wanted from one or several parts of the log."""
+
+    def __init__(self, programs: t.Callable[[str], Programs], directory: str, wanted: Wanted) -> None:
+        """
+        :param programs: those that can read the snapshots of a version.
+        :param directory: for temporary data.
+        """
+        self._programs, self._directory, self._wanted = programs, directory, wanted
+        self._names: dict[str, str] = {}
+        self._reached: dict[str, int] = {}  # the last entry of each cluster ID: logs of several members overlap
+        self.changes: collections.deque[Effect] = collections.deque(maxlen=wanted.limit)
+        self.total = 0
+
+    @property
+    def is_full(self) -> bool:
+        """Whether later changes are not wanted."""
+        return self._wanted.oldest and self.total > self._wanted.limit
+
+    def read(self, part: Part) -> None:
+        """Add the changes of a part of the log.
+
+        :raises SnapshotError: it is damaged, or etcd does not start with it.
+        """
+        replay = part.replay
+        programs = self._programs(replay.base.version)
+        with scratch_directory(self._directory, programs.owner) as temporary:
+            data_dir = os.path.join(temporary, "data")
+            begin(replay.base.path, replay.raft, data_dir)
+            path = os.path.join(data_dir, "member", "snap", "db")
+            reached = self._skip(programs, replay, data_dir, max(raft_index(path), 0))
+            (index, revision), state, leases = self._begin(path)
+            while reached < replay.index and not self.is_full:
+                portion = _Portion(part, index, revision)
+                reached = lay_out(data_dir, replay.pieces, replay.index, portion.adapt)
+                with applied(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
+                    refusals = Refusals.of(server.logged())
+                with contextlib.closing(Database(path)) as database:
+                    self._learn(portion.names)
+                    self._learn_names(database)
+                    before_it, state = state, State.of(database)
+                    done = done_by(portion.requests, before_it, state)
+                    events = self._events(portion.requests, refusals, done, database, revision, leases)
+                    self._add(portion, events, database)
+                    index, revision = database.applied()  # perhaps one more than etcd was asked for
+            self._reached[replay.base.cluster_id] = replay.index
+
+    def _skip(self, programs: Programs, replay: Replay, data_dir: str, reached: int) -> int:
+        """Let etcd apply what is from before the time that is wanted. Returns how far it is."""
+        since = self._wanted.since - _LOOK - 1  # names of pieces have whole seconds
+        early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
+        later = replay.pieces[len(early) :]
+        last = committed(early[-1], later) if early and later else 0
+        while reached + 3 < last < replay.index:
+            reached = lay_out(data_dir, replay.pieces, replay.index, end=early[-1])
+            with applied(programs, data_dir, reached):
+                pass
+        return reached
+
+    def _begin(self, path: str) -> tuple[tuple[int, int], State, dict[bytes, int]]:
+        """Learn the members' names from a database if there is one yet. Returns up to which index and revision it goes,
+        its users, roles and members, and the leases of keys.
+        """
+        leases: dict[bytes, int] = {}
+        if not os.path.exists(path):
+            return (0, 0), State(Access(), Membership()), leases
+        with contextlib.closing(Database(path)) as database:
+            self._learn_names(database)
+            keep_leases(leases, revisions(database))
+            return database.applied(), State.of(database), leases
+
+    def _learn_names(self, database: Database) -> None:
+        members = {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
+        self._learn({member_id: about.get("name", "") for member_id, about in members.items()})
+
+    def _learn(self, names: t.Mapping[str, str]) -> None:
+        """Keep the names of members, also by what requests have of their IDs."""
+        for member_id, name in names.items():
+            if name:
+                self._names.update({member_id: name, member_id.zfill(16)[-4:]: name})
+
+    def _events(
+        self,
+        asked: t.Iterable[Request],
+        refusals: Refusals,
+        done: t.Mapping[int, bool],
+        database: Database,
+        revision: int,
+        leases: dict[bytes, int],
+    ) -> t.Iterator[_Event]:
+        """What the requests have done, in order. ``done`` has the certainty of those that it is about."""
+        requests = [request for request in asked if request.id not in refusals.ids]
+        all_writes = writes(revisions(database, since=revision + 1), self._wanted.prefixes)
+        others = (
+            _Event(
+                request.entry,
+                (request,),
+                None,
+                *described(request, self._names),
+                done.get(request.entry, refusals.complete or not compacted_before(request)),
+            )
+            for request in requests
+            if request.field not in OF_KEYS and (request.entry in done or not is_decided(request))
+        )
+        return heapq.merge(
+            _of_keys(joined(requests, all_writes, leases, database.read, accepted=refusals.complete)),
+            others,
+            key=lambda event: event.entry,
+        )
+
+    def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
+        picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
+        revision, former_part = 0, self._reached.get(portion.cluster_id, -1)
+        for event in events:
+            revision = event.write.revision if event.write is not None else revision
+            moment = portion.time_of(event.entry)
+            if event.entry > former_part and self._is_wanted(event, moment):
+                self.total += 1
+                if not self.is_full:
+                    picked.append((event, moment, revision))
+        own = [change for event, _moment, _revision in picked if event.write for change in event.write.own]
+        former = before(database, own)
+        for event, moment, at in picked:
+            users = tuple(dict.fromkeys(request.by for request in event.requests))
+            members = tuple(dict.fromkeys(self._names.get(by.member, by.member) for by in event.requests))
+            first = min((portion.time_of(request.entry).moment for request in event.requests), default=moment.moment)
+            is_one = first > moment.moment - _LOOK
+            entry = f"{portion.cluster_id}-{event.entry}" if is_one else ""
+            ended = bool(event.requests) and all(request.ends_lease for request in event.requests)
+            exact = moment.exact and is_one
+            change = Effect(
+                event.kind, at, moment.moment, exact, entry, users, members, event.text, ended, event.certain
+            )
+            self.changes.append(self._with_keys(change, event.write, former, database) if event.write else change)
+
+    def _is_wanted(self, event: _Event, moment: _Time) -> bool:
+        wanted = self._wanted
+        return (
+            event.kind in wanted.kinds
+            and wanted.since - _LOOK <= moment.moment <= wanted.until
+            and (event.write is None or event.write.total > 0)
+            and (not wanted.user or any(wanted.user == request.by for request in event.requests))
+        )
+
+    def _with_keys(
+        self, change: Effect, write: Write, former: t.Mapping[KeyRevision, KeyRevision], database: Database
+    ) -> Effect:
+        def value(of: KeyRevision | None) -> str | None:
+            if of is None or of.deleted or not self._wanted.values:
+                return None
+            return database.read(of.position, of.size).decode("utf-8", "backslashreplace")
+
+        keys = []
+        for own in write.own:
+            earlier = former.get(own)
+            action = "deleted" if own.deleted else "created" if own.version == 1 else "changed"
+            size, former_size = (None if of is None or of.deleted else of.size for of in (own, earlier))
+            keys.append(KeyChange(key_text(own.key), action, size, former_size, value(own), value(earlier)))
+        return dataclasses.replace(change, prefix=key_text(write.prefix), count=write.total, key_changes=tuple(keys))
+
+
+def _of_keys(made: t.Iterable[Made]) -> t.Iterator[_Event]:
+    index = 0
+    for write, requests in made:
+        index = requests[-1].entry if requests else index
+        yield _Event(index, requests, write)

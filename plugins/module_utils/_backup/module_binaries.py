@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The programs of etcd that modules run, with the connection of their options."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import typing as t
+
+from .._client.transport import Connection
+from .._core.errors import InvalidInput
+from .._module_support.argspec import connection_of
+from .snapshot.binaries import Programs, programs_of
+
+
+def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
+    """The variables with which etcdctl connects the same way."""
+    variables = {
+        "ETCDCTL_ENDPOINTS": endpoint,
+        "ETCDCTL_CACERT": connection.ca_path,
+        "ETCDCTL_CERT": connection.client_cert,
+        "ETCDCTL_KEY": connection.client_key or connection.client_cert,
+        "ETCDCTL_USER": connection.user,
+        "ETCDCTL_PASSWORD": connection.password if connection.user else None,
+        "ETCDCTL_INSECURE_SKIP_TLS_VERIFY": None if connection.validate_certs else "true",
+    }
+    return {name: value for name, value in variables.items() if value}
+
+
+def programs_for(params: t.Mapping[str, t.Any]) -> Programs:
+    """The programs that the options of a module name.
+
+    :raises InvalidInput: there are none.
+    """
+    connection = connection_of(params)
+    if params["config_dir"]:
+        instance_programs = programs_of(params["config_dir"])
+        login = Connection(user=connection.user, password=connection.password)
+        return Programs(
+            params["programs"] or instance_programs.directory,
+            {**instance_programs.connection, **etcdctl_variables("", login)},
+            instance_programs.data_dir,
+            "" if params["programs"] else instance_programs.image,
+        )
+    variables = etcdctl_variables(params["endpoints"][0] if params["endpoints"] else "", connection)
+    directory = params["programs"] or os.path.dirname(shutil.which("etcdctl") or "")
+    if not directory:
+        raise InvalidInput("etcdctl is not installed.", remedy="Set programs to the directory that has it.")
+    return Programs(directory, variables)

@@ -1,0 +1,304 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Make a snapshot of any moment, from an earlier snapshot and the archived log.
+
+etcd itself reads the log: it gets a data directory with the earlier database, and a log whose last record marks all
+entries up to that moment as committed. What comes after it is dropped by ``--force-new-cluster``.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import math
+import os
+import shutil
+import tempfile
+import typing as t
+
+from .._core.duration import moment_text
+from .._core.errors import Refused
+from .._core.image_name import ImageName
+from .._core.version import Version
+from .restore import pack
+from .snapshot.binaries import Programs, copied_programs
+from .snapshot.files import Snapshot, SnapshotError, is_whole
+from .snapshot.order import read_state
+from .snapshot.server import Hash
+from .snapshot.unprivileged import scratch_directory
+from .snapshot.verification import Cluster, compare_with
+from .wal_archive.own_backups import Listed, OwnBackups
+from .wal_archive.pieces import (
+    Chain,
+    Piece,
+    needed_after,
+    raft_before,
+    raft_index,
+    reached_at,
+    restorable,
+    restorable_text,
+)
+from .wal_archive.replay import replayed
+from .wal_archive.stored import kept_of
+from .wal_archive.timeline import is_of_other_timeline
+
+_RELEASES = "/opt/etcd"  # where the role installs those that belong to no instance
+_ENDS_EARLIER = "it ends before the snapshot"
+_OTHER_BASES = 3  # snapshots that are fetched at most if the newest one does not fit a WAL archive
+
+
+@dataclasses.dataclass(frozen=True)
+class Replay:
+    """A snapshot, and the pieces of a log to read on top of it, up to an index.
+
+    The piece ``raft`` has the raft snapshot from which etcd reads the log. ``time`` is in seconds since the epoch.
+    """
+
+    base: Snapshot
+    raft: Piece
+    pieces: tuple[Piece, ...]
+    index: int
+    time: float
+
+
+def snapshot_of_moment(
+    programs: Programs,
+    backups: str,
+    cluster: str,
+    file: str,
+    moment: float | None = None,
+    members: t.Callable[[], Cluster] | None = None,
+    ids: t.Collection[str] = (),
+) -> Snapshot:
+    """Write a snapshot of a moment to ``file``. It is an ordinary one.
+
+    It is proven if the ``members`` still have the history of that revision to compare it with.
+
+    :param backups: a directory with snapshots and the archived log.
+    :param moment: seconds since the epoch; by default the latest one.
+    :param ids: IDs that the cluster has had; needed if others in the directory have its name.
+    :raises SnapshotError: the moment cannot be restored, or a file is damaged.
+    :raises Refused: it needs another release of etcd, see ``able_to_read``.
+    """
+    return _write_snapshot(programs, replay_of(backups, cluster, moment, ids), cluster, file, members)
+
+
+def _write_snapshot(
+    programs: Programs, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
+) -> Snapshot:
+    """Replay the WAL, and write the result to ``file``. See ``snapshot_of_moment``."""
+    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
+        data_dir = os.path.join(temporary, "data")
+        content = replayed(
+            able_to_read(programs, replay.base.version),
+            replay.base.path,
+            replay.raft,
+            replay.pieces,
+            replay.index,
+            data_dir,
+        )
+        pack(data_dir, file)
+    problem = _compared(content, members)
+    return dataclasses.replace(
+        replay.base,
+        path=file,
+        cluster=replay.base.cluster or cluster,
+        cluster_id="",  # etcd has added entries of its own, so the archived log does not continue it
+        former_ids=replay.base.ids,
+        revision=content.revision,
+        time=replay.time,
+        size=os.path.getsize(file),
+        hash=content.value,
+        proven=not problem,
+        problem=problem,
+    )
+
+
+def able_to_read(programs: Programs, version: str) -> Programs:
+    """Programs that can read a snapshot. After a downgrade, those are of the former release.
+
+    :raises Refused: that is not on this host. ``needs`` is what to install.
+    """
+    own, needed = Version.parse_or_none(programs.version), Version.parse_or_none(version)
+    if own is None or needed is None or "/" in version or own[:2] >= needed[:2]:
+        return programs
+    release = _beside(programs, version)
+    if release.startswith("/") and os.path.isfile(os.path.join(release, "etcd")):
+        return Programs(release, owner=programs.owner)
+    if not release.startswith("/"):
+        with contextlib.suppress(SnapshotError):
+            config_dir = os.path.dirname(os.path.dirname(programs.directory))
+            return Programs(copied_programs(release, config_dir), owner=programs.owner)
+    raise Refused(
+        f"The moment is of etcd {version}, which {own} cannot read, and this host has no {release}.",
+        remedy="Install it.",
+        needs={"release": release, "version": version},
+    )
+
+
+def _beside(programs: Programs, version: str) -> str:
+    """Where another version is: an image of the same repository, or a directory beside that of the release."""
+    image = ImageName.parse(programs.image) if programs.image else None
+    if image is not None and image.version:
+        return f"{image.repository}:{image.tag.replace(image.version, version)}"
+    directory = os.path.realpath(programs.directory)
+    is_release = Version.parse_or_none(os.path.basename(directory)) is not None
+    return os.path.join(os.path.dirname(directory) if is_release else _RELEASES, version)
+
+
+def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
+    """What to restore a moment from, by default the latest one. See ``snapshot_of_moment``.
+
+    :raises SnapshotError: the moment cannot be restored.
+    """
+    all_chains, taken = kept_of(backups, cluster, ids)
+    replay = choose_whole(all_chains, taken, moment)
+    if replay is None:
+        when = "any moment" if moment is None else moment_text(moment)
+        kept = restorable_text(restorable(all_chains, taken))
+        raise SnapshotError(f"{backups} has no snapshot and log from which {when} can be restored. {kept}")
+    return replay
+
+
+def stored_moment(
+    programs: Programs, repository: OwnBackups, cluster: str, file: str, moment: float | None = None
+) -> Snapshot:
+    """Write a snapshot of a moment to ``file``, by default the latest one, from what a restic repository has.
+
+    If no log can be read, the latest one is the newest snapshot, and its ``problem`` is why.
+
+    :raises SnapshotError: the repository does not have that moment.
+    """
+    directory = os.path.dirname(file)
+    snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
+    problem = ""
+    spans: list[tuple[float, float]] = []
+    try:
+        for backups in repository.fetch_logs(directory, snapshot.ids, moment):
+            chains = kept_of(backups, cluster, snapshot.ids).chains
+            try:
+                replay = _stored_replay(repository, chains, snapshot, moment, backups)
+                if replay is None:
+                    spans += restorable(chains, [snapshot])
+                    problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
+                else:
+                    made = _write_snapshot(programs, replay, cluster, file)
+                    state = read_state(snapshot)
+                    if moment is not None or (made.revision, replay.index) >= (state.revision, state.last):
+                        return made
+                    problem = _ENDS_EARLIER
+            except SnapshotError as error:
+                problem = str(error)
+            shutil.rmtree(backups)
+    except SnapshotError as error:
+        problem = str(error)
+    if moment is not None:
+        text = f"The restic repository has no log from which {moment_text(moment)} can be restored."
+        raise SnapshotError(f"{text} {problem}".strip())
+    os.replace(snapshot.path, file)
+    problem = f"without the log since then: {problem}" if problem else snapshot.problem
+    return dataclasses.replace(snapshot, path=file, problem=problem)
+
+
+def _stored_replay(
+    repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
+) -> Replay | None:
+    """Choose how to replay a stored WAL archive. If ``snapshot`` is of another timeline, fetch an earlier snapshot.
+
+    :raises SnapshotError: restic failed, a piece is damaged, or nothing read the WAL at that moment.
+    """
+    replay = choose_whole(chains, [snapshot], moment)
+    state = read_state(snapshot)
+    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _has_moment(chain, moment)]
+    # A moment can be in a timeline that has not reached the snapshot's index. The latest state cannot.
+    is_foreign = any(is_of_other_timeline(chain, state, snapshot.time) for chain in present)
+    if replay is not None or not present or (moment is None and not is_foreign):
+        return replay
+
+    def may_fit(listed: Listed) -> bool:
+        return listed.state != state and any(_may_begin_with(chain, listed) for chain in present)
+
+    for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _OTHER_BASES):
+        target = tempfile.mkdtemp(prefix="snapshot-", dir=directory)
+        replay = choose_whole(present, [repository.fetch_snapshot(listed, target)], moment)
+        if replay is not None:
+            return replay
+        shutil.rmtree(target)
+    return None
+
+
+def _may_begin_with(chain: Chain, listed: Listed) -> bool:
+    """Return whether a snapshot is worth fetching as the base of a chain."""
+    if listed.state.last > chain.pieces[-1].last:
+        return False
+    is_reached = not listed.state.last or bool(needed_after(chain.pieces, listed.state.last))
+    return is_reached and not is_of_other_timeline(chain, listed.state, listed.snapshot.time)
+
+
+def _has_moment(chain: Chain, moment: float | None) -> bool:
+    return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
+
+
+def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
+    """Why the content is not proven; empty if it is.
+
+    :raises SnapshotError: the members had other data.
+    """
+    if members is None:
+        return "not compared with the members"
+    try:
+        seen = members()
+    except SnapshotError:
+        return "not compared with the members, which have no quorum"
+    return compare_with(seen, content)
+
+
+def choose_whole(all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], moment: float | None) -> Replay | None:
+    """``choose`` without the snapshots that are damaged."""
+    while True:
+        replay = choose(all_chains, taken, moment)
+        if replay is None or not replay.base.path or is_whole(replay.base.path):
+            return replay
+        taken = [snapshot for snapshot in taken if snapshot != replay.base]
+
+
+def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
+    """Choose the newest snapshot before a moment that has a WAL up to then. Return ``None`` if there is none.
+
+    Chains and snapshots must be ordered as in ``Kept``. For the latest state, no timestamp counts.
+    """
+    newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
+    oldest: Replay | None = None
+    # The latest state of a restored cluster is not in the log from before that, even if only that can be read.
+    present = newest_first[0].cluster_id if newest_first and moment is None else ""
+    for chain in reversed(all_chains):
+        if present not in ("", chain.cluster_id) or not _has_moment(chain, moment):
+            continue
+        index = chain.pieces[-1].last if moment is None else reached_at(chain.pieces, moment)
+        until = chain.pieces[-1].until if moment is None else moment
+        beginning = Snapshot("", "", chain.cluster_id, "", "", 0, chain.pieces[0].until, 0)  # of an empty cluster
+        for base in (*newest_first, *([beginning] if chain.is_whole else ())):
+            if base.cluster_id != chain.cluster_id or (moment is not None and base.time > moment):
+                continue
+            base_index = raft_index(base.path) if base.path else 0
+            raft = raft_before(chain.pieces, base_index)
+            last = max(index, base_index)
+            pieces = _up_to(needed_after(chain.pieces, base_index), math.inf if moment is None else moment, last)
+            if raft is None or not pieces or (base.path and is_of_other_timeline(chain, read_state(base), base.time)):
+                continue
+            oldest = Replay(base, raft, pieces, last, until)
+            if base_index <= index:
+                return oldest
+            # It was saved a little later than it says, and only counts if there is no older one.
+    return oldest
+
+
+def _up_to(pieces: t.Sequence[Piece], moment: float, index: int) -> tuple[Piece, ...]:
+    """The pieces with all entries up to an index as they were committed; none if it is not archived yet."""
+    for number_of_pieces, piece in enumerate(pieces, 1):
+        if piece.until >= moment and piece.last >= index:
+            return tuple(pieces[:number_of_pieces])
+    return tuple(pieces) if pieces and pieces[-1].last >= index else ()

@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Try the restic repository of a schedule before the schedule is written.
+
+This is separate from ``schedule``, so that the modules of every run do not have to carry the code for restic.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import typing as t
+
+from .._core.settings.envfile import parse
+from .schedule import Schedule
+from .snapshot.binaries import Programs, scheduled_programs
+from .snapshot.files import SnapshotError
+from .snapshot.repository import foresee
+
+
+def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
+    """Return why backups cannot be stored with the variables in new ``files``.
+
+    Return an empty string if the variables are not new, or if no problem is known.
+    """
+    if not files or schedule.has_secrets(files):
+        return ""
+    config, secrets = json.loads(files["config"]), parse(files["environment"])
+    programs = Programs("/nowhere")
+    with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
+        present = scheduled_programs(schedule.config_path, config)
+        login = {name: value for name, value in secrets.items() if name.startswith("ETCDCTL_")}
+        programs = Programs(present.directory, {**present.connection, **login})
+    return foresee(config, secrets, programs, check_mode=check_mode)

@@ -1,0 +1,376 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Restore a member's data from a snapshot, and make a snapshot from the data of a cluster without quorum.
+
+New data is prepared beside the present one, so that writes stop only for as long as it takes to restart the members.
+Nothing is deleted: the former data is moved aside.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import hashlib
+import os
+import shutil
+import time
+import typing as t
+
+from .._client.client import Client
+from .._core.errors import ClientError, DataError, Refused, Unavailable
+from .._core.model import Clock, RunCommand, Space, size_text
+from .._data_directory import datadir, wal
+from .._data_directory.bolt import Database
+from .._deployment.containers import ENGINES, Engine
+from .._machine.files import list_directory, no_space, remove_whole, sync, verify_free
+from .._machine.owner_files import (
+    copy_files,
+    copy_stream,
+    create_entry,
+    create_private_directory,
+    open_directory,
+    open_file,
+)
+from .._machine.pinned_paths import descriptor_path
+from .._machine.service_user import Owner, make_directory
+from .schedule import config_in
+from .snapshot.binaries import Programs, copied_programs
+from .snapshot.directory import is_safe
+from .snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
+from .snapshot.server import Hash
+from .snapshot.unprivileged import Ids, scratch_directory
+from .snapshot.verification import STALL, hash_of
+from .wal_archive.pieces import stamp_of
+from .wal_archive.replay import applied
+
+KEY = b"/quorum.etcd/restored"
+_LOGS = 160 << 20  # bytes that etcd reserves for the log of a new member
+_BLOCK = 1 << 20
+_COMPARED = 256 << 20  # bytes
+_SETTLE = 0.3  # seconds without a change after which a database counts as unchanged
+_LIMIT = 300.0
+_PAUSE = 0.05
+
+
+@dataclasses.dataclass(frozen=True)
+class NewMember:
+    """A member of the restored cluster. ``bump`` is by how much all revisions grow, so that clients which know the
+    former ones notice.
+    """
+
+    name: str
+    peer_urls: tuple[str, ...]
+    initial_cluster: str
+    token: str
+    bump: int
+    former_ids: tuple[str, ...] = ()
+    former_end: tuple[int, ...] = (0, 0)
+
+    @property
+    def options(self) -> tuple[str, ...]:
+        """The options of ``etcdutl snapshot restore``."""
+        return (
+            f"--name={self.name}",
+            f"--initial-cluster={self.initial_cluster}",
+            f"--initial-cluster-token={self.token}",
+            f"--initial-advertise-peer-urls={','.join(self.peer_urls)}",
+            f"--bump-revision={self.bump}",
+            "--mark-compacted",
+        )
+
+
+def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Programs:
+    """The programs of a release, a directory or an image.
+
+    :raises SnapshotError: no container engine has the image.
+    """
+    if release.startswith("/"):
+        return Programs(release, owner=owner)
+    ids = (Engine(name, run).image_id(release) for name in ENGINES)
+    return Programs(copied_programs(next(filter(None, ids), release), config_dir), image=release, owner=owner)
+
+
+def prepare(
+    programs: Programs, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
+) -> Hash | None:
+    """Create the member's new data beside the present one. With ``rehearse``, also start etcd with the snapshot, and
+    return what it holds.
+
+    :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
+    :raises Refused: there is no space.
+    """
+    prepared = datadir.beside(data_dir)
+    discard(data_dir, wal_dir)
+    verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
+    content = None
+    if rehearse:
+        with workplace(data_dir) as temporary:
+            content = hash_of(programs, snapshot, temporary)
+    with create_private_directory(prepared) as staging:
+        restored = os.path.join(staging, "data")
+        programs.restore(snapshot, restored, *member.options)
+        if wal_dir:
+            _move_wal(os.path.join(restored, "member", "wal"), datadir.beside(wal_dir))
+        os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
+        os.rmdir(restored)
+        datadir.mark_restored(staging, member.former_ids, member.former_end, datadir.known_members(data_dir))
+    for prepared_path in filter(os.path.isdir, (prepared, datadir.beside(wal_dir) if wal_dir else "")):
+        make_directory(prepared_path, owner)
+    return content
+
+
+def _move_wal(source: str, target: str) -> None:
+    """Move the WAL of restored data to a new directory, which may be on another disk."""
+    os.makedirs(os.path.dirname(target), exist_ok=True)
+    with create_private_directory(target) as staging:
+        for name in os.listdir(source):
+            sync(shutil.move(os.path.join(source, name), os.path.join(staging, name)))
+        sync(staging)
+    os.rmdir(source)
+
+
+def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
+    """:raises Refused: there is no space to restore a snapshot of this size."""
+    directory = os.path.dirname(datadir.beside(data_dir))
+    os.makedirs(directory, exist_ok=True)
+    verify_free(directory, copies * (size + _LOGS), "restoring beside the present data")
+
+
+def verify_quota(space: Space) -> None:
+    """:raises Refused: the restored cluster would accept no writes."""
+    if not space.has_room:
+        raise Refused(
+            f"The snapshot has {size_text(space.size)}, and with quota-backend-bytes of {space.limit} "
+            f"({size_text(space.limit)}), the restored cluster would accept no writes.",
+            remedy=f"Set quota-backend-bytes in etcd_settings to {space.least_quota} at least.",
+        )
+
+
+def kept_snapshot(data_dir: str) -> str:
+    """Where a host keeps the snapshot that it has made for a restore, until its new data is prepared."""
+    return f"{datadir.beside(data_dir)}.db"
+
+
+@contextlib.contextmanager
+def workplace(data_dir: str) -> t.Iterator[str]:
+    """A directory on the disk of the data. If this process is killed, the next restore removes what is left there.
+
+    The service user may own the parent directory, so the path that is yielded does not lead through that parent.
+    """
+    discard(data_dir, "")
+    path = datadir.beside(data_dir)
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    try:
+        with create_private_directory(path) as pinned:
+            work = os.path.join(pinned, "work")  # restic refuses a target that is a link, as the pinned path is
+            os.mkdir(work, 0o700)
+            yield work
+    finally:
+        discard(data_dir, "")
+
+
+def discard(data_dir: str, wal_dir: str) -> None:
+    """Remove prepared data that is not in place."""
+    for path in filter(None, (data_dir, wal_dir)):
+        parent, name = os.path.split(datadir.beside(path))
+        with contextlib.suppress(OSError), open_directory(parent) as directory:
+            remove_whole(os.path.join(descriptor_path(directory), name))
+
+
+def _waiting(config_dir: str, data_dir: str) -> tuple[str, str]:
+    """The cluster's name in its backups, and where the snapshot of the new data waits.
+
+    Both are empty without a schedule, or if another user can change the backup directory. The restore goes on.
+    """
+    config = config_in(config_dir)
+    if not config or not is_safe(config["directory"]):
+        return "", ""
+    return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
+
+
+def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
+    """Make a snapshot of prepared data if backups are scheduled, so that any moment after the restore can be restored.
+
+    It counts once the data is in place. Without space for it, the member takes one of its own later.
+    """
+    cluster, waiting = _waiting(config_dir, data_dir)
+    prepared = datadir.beside(data_dir)
+    database = os.path.join(prepared, "member", "snap", "db")
+    if not waiting:
+        return
+    shutil.rmtree(waiting, ignore_errors=True)
+    os.makedirs(waiting, mode=0o700)
+    if shutil.disk_usage(waiting).free < os.path.getsize(database) + _LOGS:
+        return
+    now = time.time()
+    path = os.path.join(waiting, f"{plain_name(cluster)}-{stamp_of(now)}-{plain_name(member.name)}.db")
+    copy = os.path.join(waiting, "member", "snap")
+    os.makedirs(copy)
+    with open_file(database) as source:
+        copy_stream(source, os.path.join(copy, "db"))
+    pack(waiting, path)
+    with contextlib.closing(Database(path)) as content:
+        revision = content.applied()[1]
+    _member_id, cluster_id = wal.identity(
+        datadir.beside(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
+    )
+    keep_snapshot(
+        Snapshot(
+            path,
+            cluster,
+            cluster_id,
+            member.name,
+            programs.version,
+            revision,
+            now,
+            os.path.getsize(path),
+            problem=RESTORED_FROM,
+            former_ids=member.former_ids,
+        ),
+        waiting,
+    )
+
+
+def place_beginning(config_dir: str, data_dir: str) -> None:
+    """Put the snapshot of restored data beside the others, its description first."""
+    waiting = _waiting(config_dir, data_dir)[1]
+    for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
+        os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
+    shutil.rmtree(waiting, ignore_errors=True)
+
+
+def place(data_dir: str, wal_dir: str, now: float) -> list[str]:
+    """Put the prepared data in place of the present one, which is moved aside. The server must be stopped.
+
+    :raises DataError: nothing was prepared, or a directory cannot be moved.
+    """
+    if not os.path.isdir(datadir.beside(data_dir)):
+        raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
+    done = []
+    for path in filter(None, (wal_dir, data_dir)):  # the data last: with it, the member is restored
+        if not os.path.isdir(datadir.beside(path)):
+            continue
+        aside = datadir.move_aside(path, now=now)
+        datadir.move_in(path)
+        done.append(f"restore {path}" + (f", the former data is in {aside}" if aside else ""))
+    return done
+
+
+def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str) -> None:
+    """Make a snapshot from the data of a member whose cluster has lost its quorum. The data itself is not changed.
+
+    The member does not know which of its last log entries were committed. On the copy, all of them are: no
+    write that this disk has is lost, and one that was not acknowledged may be found, as after any lost connection.
+
+    :raises DataError: the data is incomplete, or still changes.
+    :raises SnapshotError: etcd does not start with it.
+    """
+    with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
+        copy = os.path.join(temporary, "data")
+        _copy(data_dir, wal_dir or os.path.join(data_dir, "member", "wal"), copy)
+        index = wal.complete(os.path.join(copy, "member", "wal"))
+        with applied(programs, copy, index, alone=True):
+            pass
+        pack(copy, file)
+
+
+def pack(data_dir: str, file: str) -> None:
+    """Make a snapshot from the database of a member that has stopped. It is moved, as there may be no space for two."""
+    digest = hashlib.sha256()
+    database = os.path.join(data_dir, "member", "snap", "db")
+    with open(database, "r+b") as stream:
+        for block in iter(lambda: stream.read(_BLOCK), b""):
+            digest.update(block)
+        stream.write(digest.digest())
+    os.chmod(database, 0o600)
+    shutil.move(database, file)  # the scratch directory may be on another file system
+
+
+def _copy(data_dir: str, log_dir: str, copy: str) -> None:
+    """Copy a member's data. A server without quorum may run: it only writes while it applies its last entries."""
+    database = os.path.join(data_dir, "member", "snap", "db")
+    deadline = time.monotonic() + _LIMIT
+    try:
+        while True:
+            before = os.stat(database)
+            if time.time() - before.st_mtime > _SETTLE:
+                shutil.rmtree(copy, ignore_errors=True)
+                copy_files(log_dir, os.path.join(copy, "member", "wal"))
+                copy_files(os.path.dirname(database), os.path.join(copy, "member", "snap"))
+                after = os.stat(database)
+                if (after.st_mtime_ns, after.st_size) == (before.st_mtime_ns, before.st_size):
+                    return
+            if time.monotonic() > deadline:
+                raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
+            time.sleep(_SETTLE)
+    except (OSError, shutil.Error) as error:
+        raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
+
+
+def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:
+    """End alarms of members that no longer exist, write and read a key, and compare the hashes of all members.
+
+    All have restored the same file, whose checksum was verified. A large one is not compared: members would do nothing
+    else for up to minutes.
+
+    :raises ClientError: the cluster does not accept writes.
+    :raises DataError: the members have different data.
+    """
+    done = []
+    first = clients[0]
+    member_ids = {member.id for member in first.members()}
+    for alarm in first.alarms():
+        if alarm.member_id not in member_ids:
+            first.disarm(alarm)
+            done.append(f"disarm {alarm.kind} of the former member {alarm.member_id}")
+    revision = first.put(KEY, str(int(clock.time())).encode())
+    if first.get(KEY) is None:
+        raise Unavailable("The restored cluster does not return what was written.", endpoint=first.endpoint)
+    first.delete(KEY)
+    large = first.status().db_size > _COMPARED
+    hashes = {} if large else _hashes(clients, revision, clock, clock.monotonic() + limit)
+    if len(set(hashes.values())) > 1:
+        raise DataError(f"The restored members have different data: {hashes}.", remedy="Restore again.")
+    if len(hashes) < len(clients):
+        return [*done, "write and read a key"]
+    return [*done, f"write and read a key; {len(hashes)} members have the same data"]
+
+
+def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, deadline: float) -> dict[str, tuple[int, int]]:
+    """The hash of each member. A member accepts no writes meanwhile, so a large database is not compared."""
+    hashes: dict[str, tuple[int, int]] = {}
+    for client in clients:
+        while client.endpoint not in hashes:
+            began = clock.monotonic()
+            if began > deadline:
+                return hashes
+            try:
+                hashes[client.endpoint] = client.hash_kv(revision, timeout=deadline - began + 1)
+            except ClientError:
+                clock.sleep(_PAUSE)
+        if clock.monotonic() - began > STALL:
+            return hashes
+    return hashes
+
+
+def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
+    """Copy files to a directory of the connecting user, from which Ansible fetches them. Returns their names.
+
+    :raises DataError: there is no space.
+    """
+    owner = os.stat(directory)
+    names = []
+    for path in paths:
+        name = os.path.basename(path)
+        if shutil.disk_usage(directory).free < space_for(os.path.getsize(path)):
+            raise no_space(path, directory)
+        is_root = os.geteuid() == 0
+        mode = 0o600 if is_root else 0o644
+        with open_file(path) as source, open_directory(directory) as folder, create_entry(folder, name, mode) as target:
+            shutil.copyfileobj(source, target, _BLOCK)
+            if is_root:
+                os.fchown(target.fileno(), owner.st_uid, owner.st_gid)
+        names.append(name)
+    return names

@@ -1,0 +1,298 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The timer that takes snapshots of an instance's cluster, and the service that archives its log.
+
+CONFIG/backup.pyz   a link to the host tool, which both units run
+CONFIG/backup.sum   the checksum of the host tool with which the units were last started
+CONFIG/backup.json  its configuration
+CONFIG/backup.env   secrets for etcdctl and restic, 0600
+CONFIG/python       a link to the interpreter that ran the module, by a name that lasts
+SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-log.service
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import os
+import sys
+import typing as t
+
+from .._core.errors import Refused, ServiceError
+from .._core.model import RunCommand
+from .._deployment.host_tool.installer import HostTool, is_stable_interpreter, stable_interpreter_path
+from .._machine.files import read_text, remove_file, write_whole
+from .._machine.systemd_jobs import blocking_units
+from .._machine.trust import find_untrusted, reclaim_directory
+from .._machine.unresponsive import require_responsive
+from .snapshot.directory import make_directory, verify_directory
+from .snapshot.files import Snapshot
+from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
+
+CONFIG = "backup.json"
+# The files that the program had in released versions.
+_FORMER = (
+    *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
+    *("backup_repository", "backup_metrics", "log_record", "log_times", "log_errors", "log_database", "log_pieces"),
+    *("log_growth", "log_archive"),
+)
+_SECRET = "environment"
+_NOTED = ("directory", "cluster", "config_dir", "metrics", "service")
+_SHOWN = ("timer", "config")
+_MANAGED = "# Managed by quorum.etcd"  # the first line of units
+
+
+def shown(files: t.Mapping[str, str]) -> str:
+    """What a diff has of the files: no secrets and no programs."""
+    return "".join(files.get(name, "") for name in _SHOWN)
+
+
+def _noted_in(config: str) -> dict[str, str]:
+    """What notes and metrics depend on, from the text of a configuration."""
+    with contextlib.suppress(ValueError):
+        values = json.loads(config)
+        return {name: values.get(name, "") for name in _NOTED}
+    return dict.fromkeys(_NOTED, "")
+
+
+def report(snapshot: Snapshot, config_dir: str) -> None:
+    """Write the metrics of a snapshot that the timer has not taken, if the instance has a timer for this cluster.
+
+    :raises OSError: they cannot be written.
+    """
+    config = config_in(config_dir)
+    if config.get("cluster") == snapshot.cluster:
+        write_metrics(config, snapshot, strict=True)
+
+
+def report_certificates(config_dir: str) -> None:
+    """Write the metrics of certificates that were renewed, if the instance has a timer.
+
+    :raises OSError: they cannot be written.
+    """
+    config = config_in(config_dir)
+    if config:
+        write_certificate_metrics(config, config_dir)
+
+
+def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
+    """Give the backup directory to root if it belongs to the service user. Return the actions.
+
+    :raises Refused: another user can change the directory.
+    """
+    directory = _noted_in(files.get("config", ""))["directory"]
+    require_responsive([directory])
+    if not directory or not verify_directory(directory, service_user):
+        return []
+    if not check_mode:
+        make_directory(directory, service_user)
+    return [f"make {directory} writable by root only"]
+
+
+def _is_own(unit_path: str) -> bool:
+    """Whether the collection has written this unit. So had all released versions."""
+    return read_text(unit_path).startswith(_MANAGED)
+
+
+def config_in(config_dir: str) -> dict[str, t.Any]:
+    """The configuration of an instance's timer; empty if it has none."""
+    return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, CONFIG)) or "{}"))
+
+
+class Schedule:
+    """The timer of one instance. ``tool`` is needed to compare or write it, and ``root`` is for tests."""
+
+    def __init__(
+        self, service: str, config_dir: str, run: RunCommand, *, tool: HostTool | None = None, root: str = "/"
+    ) -> None:
+        units = os.path.join(root, "etc/systemd/system")
+        self._unit = f"{service}-backup"
+        self._log_unit = f"{service}-backup-log.service"
+        self._run = run
+        self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
+        self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
+        self._python = os.path.join(config_dir, "python")
+        self.config_path = os.path.join(config_dir, CONFIG)
+        self._config_dir = config_dir
+        self._tool = tool or HostTool()
+        self._tool_link = os.path.join(config_dir, "backup.pyz")
+        self._started_checksum = os.path.join(config_dir, "backup.sum")
+        self._former = [os.path.join(config_dir, f"{name}.py") for name in _FORMER]
+        self._paths = {
+            "config": self.config_path,
+            "environment": os.path.join(config_dir, "backup.env"),
+            "service": os.path.join(units, f"{self._unit}.service"),
+            "timer": os.path.join(units, f"{self._unit}.timer"),
+            "log_service": os.path.join(units, self._log_unit),
+        }
+        self._unit_paths = [path for path in self._paths.values() if os.path.dirname(path) == units]
+
+    @property
+    def exists(self) -> bool:
+        """Whether there is a timer of the collection. Another tool may have one of the same name."""
+        return _is_own(self._paths["timer"]) and os.path.exists(self._paths["config"])
+
+    def text(self) -> str:
+        """The present configuration, see ``shown``."""
+        return shown({name: read_text(self._paths[name]) for name in _SHOWN})
+
+    def foreign_units(self) -> list[str]:
+        """Units of another tool that have the names of the collection's."""
+        return [path for path in self._unit_paths if read_text(path) and not _is_own(path)]
+
+    def digest(self) -> str:
+        """A digest of all files but the program, to be compared with the desired one; empty while the timer cannot run,
+        or runs a program of another version.
+        """
+        if not self._runs or self._is_outdated():
+            return ""
+        files = {name: read_text(path) for name, path in self._paths.items() if os.path.exists(path)}
+        return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
+
+    def _is_outdated(self) -> bool:
+        with contextlib.suppress(PermissionError):
+            return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
+        return False
+
+    def _runs_current_tool(self) -> bool:
+        """Return whether the units were started with the desired tool. Another module may have replaced the tool."""
+        is_linked = os.path.islink(self._tool_link) and os.readlink(self._tool_link) == self._tool.path
+        if not is_linked or find_untrusted(self._tool_link) or not self._tool.is_current():
+            return False
+        return read_text(self._started_checksum) == self._installed_checksum()
+
+    def _installed_checksum(self) -> str:
+        installed = self._tool.read_installed()
+        return f"{installed.checksum}\n" if installed is not None else ""
+
+    def _install_tool(self, service_user: str) -> None:
+        """Install the tool, and point the link to it atomically: running units start the tool again at any time."""
+        if not self._tool.is_requested:
+            return
+        reclaim_directory(self._config_dir, service_user)
+        self._tool.install(service_user)
+        temporary = os.path.join(self._config_dir, ".backup.pyz.new")
+        remove_file(temporary)
+        os.symlink(self._tool.path, temporary)
+        os.replace(temporary, self._tool_link)
+
+    @property
+    def _runs(self) -> bool:
+        """Whether timer and service are enabled and active, and their interpreter exists and will."""
+        logs = os.path.exists(self._paths["log_service"])
+        enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
+        if not enabled or not self._has_python:
+            return False
+        units = [f"{self._unit}.timer", *([self._log_unit] if logs else [])]
+        states = self._run(["systemctl", "is-active", *units])[1].split()
+        return set(states) <= {"active", "activating"}  # the archive is restarted if it fails
+
+    @property
+    def _has_python(self) -> bool:
+        python = os.readlink(self._python) if os.path.islink(self._python) else ""
+        return is_stable_interpreter(python)
+
+    def has_secrets(self, files: t.Mapping[str, str]) -> bool:
+        """Return whether the timer already has the secrets in these files."""
+        return read_text(self._paths[_SECRET]) == files[_SECRET]
+
+    def has_failed(self) -> bool:
+        """Whether its last run has failed."""
+        return self._run(["systemctl", "is-failed", f"{self._unit}.service"])[0] == 0
+
+    def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
+        """Write what differs, and start the timer. Returns the actions.
+
+        :raises Refused: another tool has units of the same names, or a directory belongs to a user other than root and
+            ``service_user``.
+        :raises ServiceError: systemd refused.
+        """
+        foreign = self.foreign_units()
+        if foreign:
+            raise Refused(
+                f"Another tool has written {', '.join(foreign)}.",
+                remedy="Disable its timer and remove these files, or rename them.",
+            )
+        changed = [name for name, text in files.items() if read_text(self._paths[name]) != text]
+        unused = [path for name, path in self._paths.items() if name not in files and os.path.exists(path)]
+        actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
+        if not changed and not unused and self._runs and not self._is_outdated():
+            return actions
+        if not check_mode:
+            self._install_tool(service_user)
+            # The timer is enabled last, so that the next run completes an interrupted one.
+            remove_file(self._enabled)
+            if not self._has_python:
+                remove_file(self._python)
+                os.symlink(stable_interpreter_path(sys.executable), self._python)
+            if self._paths["log_service"] in unused:
+                self._stop_log()
+            for path in unused:
+                os.unlink(path)
+            if _noted_in(files.get("config", "")) != _noted_in(read_text(self._paths["config"])):
+                self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
+            for name in changed:
+                write_whole(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
+            self._systemctl("daemon-reload")
+            if "log_service" in files:
+                self._restart(self._log_unit)
+                self._systemctl("enable", self._log_unit)
+            for path in self._former:  # until then, the former units run them
+                remove_file(path)
+            if self._tool.is_requested:
+                write_whole(self._started_checksum, self._installed_checksum(), 0o644)
+            self._restart(f"{self._unit}.timer")
+            self._systemctl("enable", f"{self._unit}.timer")
+        return [*actions, f"schedule {self._unit}"]
+
+    def remove(self, *, check_mode: bool = False) -> list[str]:
+        """Stop the timer and remove its files and metrics. Snapshots are kept. Returns the actions."""
+        units = [path for path in self._unit_paths if _is_own(path)]
+        own = [self._python, self._tool_link, self._started_checksum, *self._former]
+        files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
+        if not any(map(os.path.lexists, files)):
+            return []
+        if not check_mode:
+            if self.exists:
+                self._systemctl("disable", "--now", f"{self._unit}.timer")
+            if self._paths["log_service"] in units:
+                self._stop_log()
+            self._remove_metrics("backup", "certificate", "repository", "repository_pruning")
+            for path in (*units, *files):
+                remove_file(path)
+            self._systemctl("daemon-reload")
+        return [f"remove the schedule {self._unit}"]
+
+    def flush_log(self) -> None:
+        """Archive the log up to now, which the service does when it ends."""
+        if not os.path.exists(self._paths["log_service"]):
+            return
+        if not blocking_units(self._log_unit, self._run):
+            self._run(["systemctl", "try-restart", self._log_unit])
+        elif self._run(["systemctl", "is-active", self._log_unit])[0] == 0:
+            # The service is ordered after etcd, whose start job does not end without a quorum.
+            self._run(["systemctl", "stop", self._log_unit])
+            self._run(["systemctl", "start", "--no-block", self._log_unit])
+
+    def _restart(self, unit: str) -> None:
+        """Restart a unit, or only queue the restart if it is ordered after other jobs, which may never end."""
+        self._systemctl("restart", *(["--no-block"] if blocking_units(unit, self._run) else []), unit)
+
+    def _stop_log(self) -> None:
+        self._systemctl("disable", "--now", self._log_unit)
+        self._remove_metrics("log_archive")
+
+    def _remove_metrics(self, *subjects: str) -> None:
+        """Otherwise an alert would fire forever."""
+        remove_metrics(_noted_in(read_text(self._paths["config"])), *subjects)
+
+    def _systemctl(self, *words: str) -> None:
+        code, out, problem = self._run(["systemctl", *words])
+        if code:
+            raise ServiceError(
+                f"systemctl {' '.join(words)} failed: {problem.strip() or out.strip()}.",
+                remedy=f"Check `systemctl status '{self._unit}*'`.",
+            )

@@ -1,0 +1,329 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The programs of etcd on a host, run for snapshots."""
+
+# As a program, it has no AnsibleModule.run_command.
+# pylint: disable=ansible-bad-function
+
+from __future__ import annotations
+
+import contextlib
+import ctypes
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import typing as t
+
+from ..._core.errors import Refused
+from ..._core.settings.envfile import parse
+from ..._machine.files import move_whole, read_text, sync
+from ..._machine.progress import PATIENCE, run
+from ..._machine.trust import require_trusted
+from .files import DAMAGED, PARTIAL, SnapshotError
+from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
+
+_TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # a call, and its place in the source
+_REVISIONS = ("--bump-revision", "--mark-compacted")
+_LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
+_PATIENCE = "--command-timeout=15s"  # a backup should not fail since a host is busy; etcdctl waits 5 s by default
+_ENGINE_PATIENCE = 60.0  # seconds; a container engine answers soon, unless it hangs
+_UNUSED = 86400.0  # seconds after which copied programs that nobody has used are removed
+_REPORTED = re.compile(r"etcd Version: (\S+)")
+_SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
+_NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
+_USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
+
+
+def program_path(name: str, path: str | None = None) -> str:
+    """Where a program is, also in directories that ``path``, or else the PATH of this process lacks, as with sudo.
+
+    Empty if there is none.
+    """
+    return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
+
+
+def leave_network() -> None:
+    """Called in a child: only sockets in the file system remain. Users other than root need a namespace for that."""
+    unshare = ctypes.CDLL(None).unshare
+    if unshare(_NEW_NETWORK):
+        unshare(_NEW_USER | _NEW_NETWORK)
+
+
+class Programs:
+    """``etcd``, ``etcdctl`` and ``etcdutl`` of one release. ``environment`` has etcdctl's variables (``ETCDCTL_…``).
+
+    ``data_dir`` is that of the member which they connect to, empty if that is unknown. ``image`` is the name of the one
+    that they were copied from, if any. ``owner`` has the IDs with which etcd and etcdutl run, see ``find_owner``.
+    """
+
+    def __init__(
+        self,
+        directory: str,
+        environment: t.Mapping[str, str] | None = None,
+        data_dir: str = "",
+        image: str = "",
+        owner: Ids | None = None,
+    ) -> None:
+        self.owner = owner or find_owner(data_dir)
+        self.directory, self.data_dir, self.image = directory, data_dir, image
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
+        self.connection = dict(environment or {})
+        variables = {**inherited, **self.connection}
+        # A snapshot is of one member.
+        self.endpoint = variables.get("ETCDCTL_ENDPOINTS", "").split(",")[0] or "http://127.0.0.1:2379"
+        # Members are connected to directly, as by all modules, also where downloads need a proxy.
+        self._environment = {**variables, "NO_PROXY": "*"}
+
+    def path(self, name: str) -> str:
+        return os.path.join(self.directory, name)
+
+    def ask(self, *words: str, endpoint: str = "") -> t.Any:
+        """What ``etcdctl`` answers, from JSON. Where some endpoints failed, the others' answers count.
+
+        :raises SnapshotError: there is no answer.
+        """
+        code, out, problem = self._run("etcdctl", _PATIENCE, "-w", "json", *words, endpoint=endpoint)
+        try:
+            return json.loads(out)
+        except ValueError:
+            raise SnapshotError(f"etcdctl {' '.join(words[:2])} failed: {reason_of(problem, code)}") from None
+
+    @property
+    def version(self) -> str:
+        """The version that etcd reports; empty if it does not."""
+        match = _REPORTED.search(self._run_unprivileged("etcd", "--version")[1])
+        return match.group(1) if match else ""
+
+    def knows(self, value: str) -> bool:
+        """Whether etcd has a value for one of its settings."""
+        _code, out, problem = self._run_unprivileged("etcd", "--help")
+        return value in out + problem
+
+    def save(self, path: str, endpoint: str = "") -> None:
+        """Save a snapshot of the own member, or of the one at ``endpoint``. Clients of the member do not wait for it.
+
+        :raises SnapshotError: it failed.
+        """
+        code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint)
+        if code:
+            raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {reason_of(problem, code)}")
+
+    def restore(self, path: str, data_dir: str, *options: str) -> None:
+        """Create a data directory from a snapshot, whose checksum is verified.
+
+        Options for revisions are left out where the program is too old for them, as that of 3.4 is. The parent of
+        ``data_dir`` must be private, see ``scratch_directory``.
+
+        :raises SnapshotError: the snapshot is damaged, or there is no space.
+        """
+        program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can do it
+        with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(data_dir)) as scratch:
+            output = os.path.join(scratch, "output")
+            os.mkdir(output, 0o700)
+            with contextlib.ExitStack() as stack:
+                try:
+                    source = stack.enter_context(readable_file(path, self.owner, scratch))
+                except OSError as error:
+                    raise SnapshotError(f"{path} cannot be read: {error.strerror}.") from None
+                target = stack.enter_context(lent_directory(output, self.owner))
+                call = (program, "snapshot", "restore", source.path, "--data-dir", os.path.join(target.path, "data"))
+                code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target))
+                if code and "unknown flag: --bump-revision" in problem:
+                    known = (option for option in options if not option.startswith(_REVISIONS))
+                    code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target))
+            if not code:
+                os.rename(os.path.join(output, "data"), data_dir)
+        if code and re.search("sha256|missing hash", problem):
+            raise SnapshotError(DAMAGED.format(path))
+        if code:
+            raise SnapshotError(f"{path} cannot be restored: {reason_of(problem, code)}")
+
+    def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
+        variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
+        with self._reporting(name, words[0]):
+            require_trusted_binary(self.path(name))
+            done = run([self.path(name), *words], env=variables, preexec_fn=end_with_parent)
+        return done.returncode, done.stdout, done.stderr
+
+    def _run_unprivileged(self, name: str, *words: str, shared: t.Iterable[Shared] = ()) -> tuple[int, str, str]:
+        """Run a binary as ``owner``. That user can read its environment, so it inherits no variables."""
+        with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
+            done = run(
+                [self.path(name), *words],
+                executable=binary.path,
+                env={"PATH": _USUAL_PATH},
+                cwd="/",
+                stdin=subprocess.DEVNULL,
+                pass_fds=[descriptor for each in (binary, *shared) for descriptor in each.descriptors],
+                start_new_session=True,
+                preexec_fn=lambda: end_with_parent(self.owner),
+            )
+        return done.returncode, done.stdout, done.stderr
+
+    @contextlib.contextmanager
+    def _reporting(self, name: str, subcommand: str) -> t.Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            raise SnapshotError(f"{self.path(name)} cannot be run: {error.strerror}.") from None
+        except subprocess.TimeoutExpired:
+            raise SnapshotError(f"{name} {subcommand} did nothing for {PATIENCE:.0f} s, and was ended.") from None
+
+
+def require_trusted_binary(path: str) -> None:
+    """Verify that root can run a binary. etcdctl runs as root, because it reads the client key and gets the password.
+
+    :raises SnapshotError: another user can change the binary.
+    :raises OSError: the path cannot be examined.
+    """
+    try:
+        if os.geteuid() == 0:
+            require_trusted(path)
+    except Refused as error:
+        raise SnapshotError(str(error)) from None
+
+
+def programs_of(config_dir: str) -> Programs:
+    """The programs of an instance, with the connection that its ``etcdctl.env`` describes.
+
+    :raises SnapshotError: it has none.
+    """
+    release, container = os.path.join(config_dir, "release"), {}
+    if not os.path.isdir(release):
+        container = variables_in(os.path.join(config_dir, "container.env"))
+        if not container.get("QUORUM_IMAGE_ID"):
+            raise SnapshotError(f"{config_dir} has no installed instance. Run quorum.etcd.site first.")
+        release = copied_programs(container["QUORUM_IMAGE_ID"], config_dir)
+    connection = variables_in(os.path.join(config_dir, "etcdctl.env"))
+    data_dir = variables_in(os.path.join(config_dir, "etcd.env")).get("ETCD_DATA_DIR", "")
+    return Programs(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
+
+
+def scheduled_programs(path: str, config: t.Mapping[str, t.Any]) -> Programs:
+    """The programs for a timer, whose configuration is at ``path``: those that it names, or those of the instance."""
+    if config.get("programs"):
+        return Programs(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
+    return programs_of(os.path.dirname(path))
+
+
+def _login() -> dict[str, str]:
+    return {name: os.environ[name] for name in _LOGIN if name in os.environ}
+
+
+def copied_programs(image: str, config_dir: str) -> str:
+    """The directory with the programs of an image, which are copied out of it once.
+
+    :raises SnapshotError: no container engine has the image, or it has no such programs.
+    """
+    directory = os.path.join(config_dir, "programs", re.sub(r"[^A-Za-z0-9.]+", "-", image)[:80])
+    if os.path.isdir(directory) and not _has_empty_file(directory):
+        with contextlib.suppress(OSError):  # whoever may only read them
+            os.utime(directory)
+            _remove_unused(os.path.dirname(directory))
+        return directory
+    if os.environ.get(_SANDBOXED):
+        return _copy_outside_sandbox(directory, config_dir)
+    os.makedirs(os.path.dirname(directory), mode=0o755, exist_ok=True)
+    for engine in filter(shutil.which, ("podman", "docker")):
+        code, out = _engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
+        if code:
+            continue
+        paths = [variable[len("PATH=") :] for variable in json.loads(out) or () if variable.startswith("PATH=")] or [
+            os.defpath
+        ]
+        _code, container = _engine(engine, "create", "--entrypoint=etcd", image)
+        temporary = tempfile.mkdtemp(prefix=PARTIAL, dir=os.path.dirname(directory))
+        try:
+            for name in ("etcd", "etcdctl", "etcdutl"):
+                for folder in paths[0].split(":"):
+                    if not _engine(engine, "cp", f"{container}:{folder}/{name}", temporary)[0]:
+                        break
+            if {"etcd", "etcdctl"} <= set(os.listdir(temporary)):
+                _make_root_owned(temporary)
+                os.chmod(temporary, 0o755)
+                _publish(temporary, directory)
+                return directory
+        finally:
+            shutil.rmtree(temporary, ignore_errors=True)
+            _engine(engine, "rm", container)
+    raise SnapshotError(f"The image {image} with etcd and etcdctl is not on this host.")
+
+
+def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
+    """Have systemd copy the binaries of the instance's image, because podman cannot work in a unit's sandbox.
+
+    :raises SnapshotError: the binaries were not copied.
+    """
+    tool = (sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], "copy-binaries", config_dir)
+    command = ["systemd-run", "--collect", "--property=Type=oneshot", *tool]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    if not os.path.isdir(directory) or _has_empty_file(directory):
+        raise SnapshotError(f"The binaries of etcd cannot be copied from its image: {done.stderr.strip()}")
+    return directory
+
+
+def _publish(temporary: str, directory: str) -> None:
+    """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory."""
+    for entry in os.scandir(temporary):
+        if entry.is_file(follow_symlinks=False):
+            sync(entry.path)
+    if _has_empty_file(directory):
+        shutil.rmtree(directory)
+    move_whole(temporary, directory)
+
+
+def _has_empty_file(directory: str) -> bool:
+    """Return whether a power cut has left an empty binary. Earlier releases did not sync the copies."""
+    with contextlib.suppress(OSError), os.scandir(directory) as entries:
+        return any(entry.stat(follow_symlinks=False).st_size == 0 for entry in entries)
+    return False
+
+
+def _make_root_owned(directory: str) -> None:
+    """Replace the owners and modes that copied binaries had in their image, because root runs etcdctl."""
+    for entry in os.scandir(directory):
+        if entry.is_file(follow_symlinks=False):
+            os.chown(entry.path, os.geteuid(), os.getegid())
+            os.chmod(entry.path, 0o755)
+
+
+def _remove_unused(directory: str) -> None:
+    """Remove the programs of images that have not been used for a day, such as those from before an upgrade."""
+    for copy in os.scandir(directory):
+        if time.time() - copy.stat().st_mtime > _UNUSED:
+            shutil.rmtree(copy.path, ignore_errors=True)
+
+
+def _engine(name: str, *words: str) -> tuple[int, str]:
+    """Exit code and output of a container engine, which is ended when nothing moves any more.
+
+    :raises SnapshotError: it was.
+    """
+    try:
+        done = run([name, *words], _ENGINE_PATIENCE)
+    except subprocess.TimeoutExpired:
+        text = f"{name} {words[0]} did nothing for {_ENGINE_PATIENCE:.0f} s, and was ended. Check {name} on this host."
+        raise SnapshotError(text) from None
+    return done.returncode, done.stdout.strip()
+
+
+def variables_in(path: str) -> dict[str, str]:
+    """The variables in an environment file; none if it cannot be read. What shells insert in theirs is left out."""
+    return parse(re.sub(r'(?m)^export |",\$\{.*', "", read_text(path)))
+
+
+def reason_of(problem: str, code: int) -> str:
+    """The last message of a program, without what surrounds it in etcd's log."""
+    lines = [line.strip() for line in _TRACE.sub("", problem).splitlines() if line.strip()]
+    last = lines[-1] if lines else f"exit code {code}"
+    with contextlib.suppress(ValueError, AttributeError):
+        logged = json.loads(last[last.find("\t{") + 1 :])
+        last = str(logged.get("error") or logged.get("msg") or last)
+    return last.replace("Error: ", "").rstrip(".") + "."

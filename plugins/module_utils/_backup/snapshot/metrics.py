@@ -1,0 +1,130 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Files with metrics, for the textfile collector of node_exporter."""
+
+from __future__ import annotations
+
+import base64
+import calendar
+import contextlib
+import errno
+import json
+import os
+import re
+import sys
+import time
+import typing as t
+
+from ..._machine.owner_files import UnsafePathError, create_entry, open_directory, open_entry, read_file
+from .files import Snapshot
+
+Config = t.Mapping[str, t.Any]
+
+_INTERFERENCE = (errno.EISDIR, errno.EEXIST, errno.ENOENT, errno.ENOTDIR)
+_MAX_FILE_BYTES = 1 << 20
+_PEM = re.compile(r"-----BEGIN CERTIFICATE-----([^-]+)")
+# The times from and until which a certificate is valid, as DER has them: YYMMDDHHMMSSZ, or with four digits for years.
+_VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d{12}Z)|\x18\x0f(\d{14}Z))", re.DOTALL)
+
+
+def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
+    """Write the metrics of a snapshot. ``config`` is that of an instance's timer, here and below."""
+    values = {
+        "last_success_timestamp_seconds": snapshot.time,
+        "size_bytes": snapshot.size,
+        "revision": snapshot.revision,
+        "interval_seconds": config["every"],
+    }
+    write_gauges(config, "backup", values, snapshot.cluster_id, strict=strict)
+
+
+def write_certificate_metrics(config: Config, config_dir: str) -> None:
+    """Write when the first of an instance's certificates expires."""
+    ends = [certificate_end(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
+    if any(ends):
+        write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
+    else:
+        remove_metrics(config, "certificate")
+
+
+def certificate_end(path: str) -> float:
+    """When the first certificate in a PEM file expires, in seconds since the epoch; 0 if there is none."""
+    with contextlib.suppress(OSError, ValueError):
+        blocks = _PEM.findall(read_file(path, _MAX_FILE_BYTES).decode(errors="replace"))
+        validity = _VALIDITY.search(base64.b64decode(blocks[0])) if blocks else None
+        if validity is not None:
+            end = validity.group(2) or b"20" + validity.group(1)
+            return float(calendar.timegm(time.strptime(end.decode(), "%Y%m%d%H%M%SZ")))
+    return 0.0
+
+
+def write_gauges(
+    config: Config, subject: str, values: t.Mapping[str, float], cluster_id: str = "", *, strict: bool = False
+) -> None:
+    """Write a file for the textfile collector of node_exporter, if its directory exists.
+
+    Others may have the cluster's name. On one host, the service tells them apart, and elsewhere the ID.
+
+    The exporter's user may own the directory. What that user puts there must not stop backups, so such an error
+    is only logged, unless the call is ``strict``.
+    """
+    directory = config["metrics"]
+    if not os.path.isdir(directory):
+        return
+    labels = {"cluster": config["cluster"], "service": config.get("service", ""), "cluster_id": cluster_id}
+    text = ",".join(f"{name}={_label(value)}" for name, value in labels.items() if value or name == "cluster")
+    lines = [
+        line
+        for name, value in values.items()
+        for line in (f"# TYPE etcd_{subject}_{name} gauge\n", f"etcd_{subject}_{name}{{{text}}} {value:.0f}\n")
+    ]
+    name = _file(config, subject)
+    try:
+        with open_directory(directory) as descriptor:
+            with create_entry(descriptor, f"{name}.new", 0o644) as stream:
+                stream.write("".join(lines).encode())
+                stream.flush()
+                os.fsync(stream.fileno())  # or a power cut could leave an empty file, and no alert would fire
+            remove_metrics(config, subject, except_file=name)
+            os.replace(f"{name}.new", name, src_dir_fd=descriptor, dst_dir_fd=descriptor)
+    except OSError as error:
+        if strict or not (isinstance(error, UnsafePathError) or error.errno in _INTERFERENCE):
+            raise
+        sys.stderr.write(f"The metrics cannot be written to {directory}: {error}.\n")
+
+
+def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_file: str = "") -> None:
+    """Remove what an instance has written, except a file by its name or the files of the cluster ID ``except_of``.
+
+    Released versions had a file for each name of a cluster and a member, and no label but the name.
+    """
+    cluster = config["cluster"]
+    released = [f"{{cluster={label}}}" for label in (_label(cluster), json.dumps(cluster))]  # the latter: 1.0.0
+    if not os.path.isdir(config["metrics"]):
+        return
+    with contextlib.suppress(UnsafePathError), open_directory(config["metrics"]) as directory:
+        for name in os.listdir(directory):
+            subject = next((subject for subject in subjects if name.startswith(f"etcd_{subject}_")), None)
+            if not subject or not name.endswith(".prom") or name == except_file:
+                continue
+            try:
+                with open_entry(directory, name) as stream:
+                    text = stream.read(_MAX_FILE_BYTES).decode(errors="replace")
+            except OSError:  # another process has removed it, or it is not a file of the collection
+                continue
+            is_own = name == _file(config, subject) or any(label in text for label in released)
+            if is_own and not (except_of and f'cluster_id="{except_of}"' in text):
+                with contextlib.suppress(FileNotFoundError):
+                    os.unlink(name, dir_fd=directory)
+
+
+def _file(config: Config, subject: str) -> str:
+    return f"etcd_{subject}_{config.get('service', '')}.prom"
+
+
+def _label(value: str) -> str:
+    """The value of a label in Prometheus' text format."""
+    escaped = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
+    return f'"{escaped}"'

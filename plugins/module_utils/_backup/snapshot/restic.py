@@ -1,0 +1,367 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Snapshots and archived logs in a restic repository."""
+
+# As a program, it has no AnsibleModule.run_command.
+# pylint: disable=ansible-bad-function
+
+from __future__ import annotations
+
+import calendar
+import contextlib
+import ctypes
+import dataclasses
+import hashlib
+import json
+import os
+import random
+import re
+import signal
+import socket
+import subprocess
+import time
+import typing as t
+
+from ..._machine.progress import run
+from .binaries import program_path, reason_of
+from .files import RepositoryMissing, Snapshot, SnapshotError, least_kept, of_cluster
+from .order import CLOCK_SKEW_SECONDS, read_state
+from .unprivileged import end_with_parent
+
+_STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
+_DAY = 86400.0
+_NEW_HOSTNAME = 0x04000000  # for unshare(2)
+_MACHINE = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # copies of a machine differ in the second one
+_OWNER = "cluster="  # begins a tag for each ID of the cluster; the first releases have none
+# Begins an exclude pattern that matches no file, and that `restic snapshots` lists. A tag that differs for each entry
+# would make `restic forget --group-by host,tags` keep all entries.
+_NUMBERS = "quorum.etcd.state="
+_NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
+
+Entry = t.Mapping[str, t.Any]
+
+
+def ids_in(entry: Entry) -> tuple[str, ...]:
+    """Return the cluster IDs in the tags of an entry, the last ID first."""
+    return tuple(tag[len(_OWNER) :] for tag in entry.get("tags") or () if tag.startswith(_OWNER))
+
+
+def numbers_in(entry: Entry) -> tuple[int, ...]:
+    """Return the numbers that were stored with an entry: for a snapshot, its ``RaftState``."""
+    matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
+    return next((tuple(map(int, match[1].split("_"))) for match in matches), ())
+
+
+def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
+    return ["--exclude", _NUMBERS + "_".join(map(str, numbers))] if numbers else []
+
+
+def names_repository(environment: t.Mapping[str, t.Any]) -> bool:
+    """Whether restic's variables say where its repository is."""
+    return any(environment.get(name) for name in ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"))
+
+
+class Restic:
+    """A restic repository, configured by its usual variables (``RESTIC_REPOSITORY``, ``RESTIC_PASSWORD``, …).
+
+    Clusters may share it. While others have locked it, restic is called again, until the lock was not renewed for
+    ``patience`` seconds. A call has no limit, but ends when nothing has moved for ``silence`` seconds.
+
+    An HTTP proxy among the variables replaces that of the login.
+    """
+
+    _TAG, _LOG = "quorum.etcd", "quorum.etcd.log"
+    _MISSING = 10  # exit code since restic 0.17, before it there is only the question
+    _QUESTION = "Is there a repository at the following location?"
+    # What the back ends answer for a missing file: local, sftp, rest and rclone, S3, Azure, Google, Swift and B2.
+    _NOT_FOUND = re.compile(
+        r"no such file or directory|(?:file|<config/>|specified (?:key|bucket|blob|container)) does not exist"
+        r"|NoSuch(?:Key|Bucket)|(?:Blob|Container)NotFound|(?:object|bucket) doesn't exist|(?:Object|404) Not Found"
+        r"|b2_\w+: 404"
+    )
+    _LOCKED = "already locked"
+    _HOLDER = re.compile(r"already locked.* PID (\d+) on (\S+) by (?:.*\n)*storage ID (\w+)")
+    _STALE = re.compile(r"\((\d+h|[345]\dm)[^)]* ago\)")  # restic renews its locks every five minutes
+    _RETRIED = re.compile("returned error, retrying after [^:]*: (.*)")  # restic goes on for 15 minutes
+    OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until one that others have added is removed
+    _SETTLED = 5.0  # seconds after which nobody else is about to create the repository, too, on a machine at rest
+    _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
+    _IN_URL = re.compile("(//[^/@]*:)[^/@]+@")
+
+    def __init__(
+        self,
+        cluster: str,
+        environment: t.Mapping[str, t.Any],
+        program: str = "restic",
+        *,
+        patience: float = 600.0,
+        silence: float = 120.0,
+    ) -> None:
+        own = {name.lower() for name in environment}  # of a proxy, restic reads both spellings
+        inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
+        given = {name: str(value) for name, value in environment.items()}  # YAML has numbers, too
+        self._environment = {**inherited, "RESTIC_PROGRESS_FPS": "0", **given}
+        self._program = program_path(program, self._environment.get("PATH")) or program
+        self._patience, self._silence = patience, silence
+        self._cluster = cluster
+        self._named = ("--host", cluster, "--tag", self._TAG)
+        self._logs = ("--host", cluster, "--tag", self._LOG)
+
+    @property
+    def place(self) -> str:
+        """Where the repository is, without a login.
+
+        :raises SnapshotError: the file that has this cannot be read.
+        """
+        location, file = (self._environment.get(f"RESTIC_REPOSITORY{suffix}", "") for suffix in ("", "_FILE"))
+        if not location and file:
+            try:
+                with open(file, encoding="utf-8") as stream:
+                    location = stream.read().strip()
+            except OSError as error:
+                raise SnapshotError(f"RESTIC_REPOSITORY_FILE: {file} cannot be read: {error.strerror}.") from None
+        return re.sub("//[^/@]*@", "//", location)
+
+    def identify(self) -> str:
+        """The ID of the repository.
+
+        :raises RepositoryMissing: there is none.
+        :raises SnapshotError: it cannot be opened.
+        """
+        code, out, problem = self._open()
+        reason, question, _place = problem.partition(self._QUESTION)
+        if code == self._MISSING or (question and self._NOT_FOUND.search(reason) and not self._tells_missing()):
+            raise RepositoryMissing(self._reason(problem, code))
+        if code:
+            raise self._failure("The restic repository cannot be opened", problem, code)
+        return str(content(out)["id"])
+
+    def verify_writable(self) -> None:
+        """Verify that the login may write, by creating and removing a lock.
+
+        :raises SnapshotError: restic cannot create the lock, and not because of another lock.
+        """
+        code, _out, problem = self._run("cat", "config")
+        if code and self._LOCKED not in problem:
+            raise self._failure("The restic repository cannot be written to", problem, code)
+
+    def _tells_missing(self) -> bool:
+        """Whether the exit code tells that there is no repository. restic 0.17 and 0.18 ask all the same."""
+        version = re.match(r"restic (\d+)\.(\d+)", self._run("version")[1])
+        return version is not None and (int(version[1]), int(version[2])) >= (0, 17)
+
+    def create(self) -> str:
+        """Create the repository, and return its ID. Others may do so at the same time.
+
+        :raises SnapshotError: it failed.
+        """
+        began = time.monotonic()
+        created = self._run("init")
+        # others may have begun just before this one had written, and take several times as long on busy machines
+        time.sleep(max(self._SETTLED, 5 * (time.monotonic() - began)))
+        problem = self._open()[2]
+        while self.OTHER_KEY.search(problem):
+            self._remove_key(self.OTHER_KEY.findall(problem)[0])
+            problem = self._open()[2]
+        try:
+            return self.identify()
+        except SnapshotError:
+            if created[0]:
+                raise self._failure("restic init failed", created[2], created[0]) from None
+            raise
+
+    def store(self, snapshot: Snapshot, keep: float, least: int = 1) -> str | None:
+        """Add a snapshot. Forget the cluster's that are older than ``keep`` seconds, but not the newest ``least``, or
+        nothing if it is 0.
+
+        To forget some locks the other clusters out, so it is done with the first snapshot of a day.
+
+        Returns why the old ones stay, as in a repository that only grows, empty if they do not; ``None`` if it was not
+        the time for that.
+
+        :raises SnapshotError: restic failed to add it.
+        """
+        options = (*self._named, *self._owned(snapshot.ids), *_numbers_option(read_state(snapshot)))
+        self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
+        if not keep:
+            return None
+        try:
+            return self._forget_old(snapshot, keep, least)
+        except SnapshotError as error:
+            return f"Old snapshots stay in the repository: {error}"
+
+    def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
+        # Entries from a clock that was ahead stay, and must not count as today's entries.
+        entries = [entry for entry in self._latest_first() if _taken(entry) <= newest.time + CLOCK_SKEW_SECONDS]
+        own = list(of_cluster(newest.ids, map(self._tagged, entries)))
+        until = newest.time - keep
+        days = {int(stored.time // _DAY) for stored in own[:2]}
+        if not own or own[-1].time >= until - min(keep, _DAY) or (len(own) > 1 and len(days) == 1):
+            return None
+        own = list(of_cluster(newest.ids, (self._known(entry, _taken(entry) < until) for entry in entries)))
+        least = least_kept([stored.time for stored in own], keep, newest.time, least)
+        old = [stored.path for stored in own[least:] if stored.time < until]
+        if old:
+            self._call("forget", *old)
+            # restic 0.17 and 0.18 exit with 0 if they cannot remove a snapshot, and --prune would go on all the same.
+            left = {entry["id"] for entry in self._latest_first()}.intersection(old)
+            if left:
+                raise SnapshotError(f"restic forget has not removed {len(left)} of {len(old)} snapshots.")
+            self._call("prune")
+        return ""
+
+    def store_log(
+        self, directory: str, member: str, ids: t.Iterable[str], *, timeline: str = "", numbers: t.Sequence[int] = ()
+    ) -> None:
+        """Add the whole WAL archive of a member. ``ids`` are the IDs of its cluster, and ``timeline`` is a tag.
+
+        :raises SnapshotError: there is no repository yet, or restic failed.
+        """
+        tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
+        self._call("backup", *self._logs, *tags, *self._owned(ids), *_numbers_option(numbers), directory)
+
+    def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
+        """List the WAL archives of a member, or of all clusters with the name."""
+        return self._listed("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
+
+    def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
+        """Forget WAL archives, unless the repository is locked: a large snapshot takes hours, and the WAL grows."""
+        if entry_ids:
+            self._run("forget", *entry_ids)
+
+    def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
+        """List the snapshots of all clusters with the name, or ``of_all`` names, by their timestamps."""
+        return sorted(self._listed(*(("--tag", self._TAG) if of_all else self._named)), key=_taken, reverse=True)
+
+    def _listed(self, *of: str) -> list[dict[str, t.Any]]:
+        return content(self._call("snapshots", "--json", "--no-lock", *of)) or []
+
+    def _owned(self, ids: t.Iterable[str]) -> list[str]:
+        return [word for cluster_id in ids for word in ("--tag", f"{_OWNER}{cluster_id}")]
+
+    def _tagged(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
+        """Describe an entry with what the list of entries has. The path is the ID of the entry.
+
+        The snapshot was taken in the second before the time in the result.
+        """
+        revision = next(iter(numbers_in(entry)), 0)
+        return Snapshot(
+            entry["id"], self._cluster, "", "", "", revision, _taken(entry) + 1, 0, former_ids=ids_in(entry)
+        )
+
+    def _known(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
+        """The same of an entry that a released version has stored, from its description if that is to be ``read``."""
+        tagged = self._tagged(entry)
+        return self._described(entry) if read and not tagged.ids else tagged
+
+    def _described(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
+        """The snapshot in an entry, whose ID it has for a path."""
+        path = next(path for path in entry["paths"] if path.endswith(".json"))
+        text = self._call("dump", "--no-lock", entry["id"], path)
+        return dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
+
+    def _open(self, *options: str) -> tuple[int, str, str]:
+        return self._run("cat", "config", "--no-lock", *options)
+
+    def _remove_key(self, other: str) -> None:
+        """Of several hosts that create a repository at the same time, each adds a key, and only one opens it.
+
+        restic tries them in order, unless it gets the beginning of a key's ID.
+
+        :raises SnapshotError: none opens it.
+        """
+        digits = "0123456789abcdef"
+        for beginning in (*digits, *(other[0] + digit for digit in digits)):
+            if not self._open("--key-hint", beginning)[0]:
+                self._run("key", "remove", other, "--key-hint", beginning)
+                return
+        raise SnapshotError("No key opens the restic repository. Remove it, then run again.")
+
+    def _call(self, *words: str) -> str:
+        """The output of restic. Waits while others have locked the repository."""
+        lock, deadline = "", 0.0
+        while True:
+            code, out, problem = self._run(*words)
+            if not code:
+                return out
+            holder = self._HOLDER.search(problem)
+            if holder and holder.group(3) != lock:
+                lock, deadline = holder.group(3), time.monotonic() + self._patience
+            if self._LOCKED not in problem or time.monotonic() > deadline:
+                raise self._failure(f"restic {words[0]} failed", problem, code)
+            if self._STALE.search(problem):
+                self._run("unlock")
+            elif holder and holder.group(2) == _name_for(holder.group(1)) and not os.path.exists(f"/proc/{holder[1]}"):
+                self._run("unlock", hostname=holder.group(2))
+            time.sleep(random.uniform(0.5, 2.0))  # noqa: S311 - so that hosts do not get in each other's way again
+
+    def _failure(self, what: str, problem: str, code: int) -> SnapshotError:
+        return SnapshotError(f"{what}: {self._reason(problem, code)}")
+
+    def _reason(self, problem: str, code: int) -> str:
+        """What restic says, without secrets."""
+        lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
+        reason = reason_of("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
+        # The last line may only name the step that failed. The back end's answer is in the lines about retries.
+        answer = next(reversed(self._RETRIED.findall(problem)), "").strip().rstrip(".")
+        if answer not in reason and self._LOCKED not in reason:
+            reason = f"{reason.rstrip('.')}: {answer}."
+        secrets = [value for name, value in self._environment.items() if value and self._SECRET.search(name)]
+        for secret in secrets:
+            reason = re.sub(rf"(?<![\w/.-]){re.escape(secret)}(?![\w/-]|\.\w)", "***", reason)
+        return self._IN_URL.sub(r"\1***@", reason)
+
+    def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
+        """Exit code and output of restic, which is ended when nothing moves any more."""
+
+        def prepare() -> None:
+            end_with_parent(by=signal.SIGINT)  # restic then removes its lock
+            if not ctypes.CDLL(None).unshare(_NEW_HOSTNAME):
+                socket.sethostname(hostname or _name_for(os.getpid()))
+
+        command = [self._program, *words]
+        try:
+            done = run(command, self._silence, env=self._environment, stdin=subprocess.DEVNULL, preexec_fn=prepare)
+        except OSError as error:
+            raise SnapshotError(f"{self._program} cannot be run: {error.strerror}. Install restic.") from None
+        except subprocess.TimeoutExpired as error:
+            reasons = self._RETRIED.findall((error.stderr or b"").decode(errors="replace"))
+            what = ": ".join([f"{self.place} has not answered for {self._silence:.0f} s", *reasons[-1:]])
+            return 1, "", f"Fatal: {what}"
+        return done.returncode, done.stdout, done.stderr
+
+
+def content(output: str) -> t.Any:
+    """What restic has printed as JSON. Lines of progress may come before it, as with 0.19.0.
+
+    :raises SnapshotError: there is none.
+    """
+    lines = output.splitlines()
+    for number in range(len(lines)):
+        with contextlib.suppress(ValueError):
+            return json.loads("\n".join(lines[number:]))
+    raise SnapshotError(f"restic has printed no JSON, but {output[:200]!r}.")
+
+
+def _name_for(pid: object) -> str:
+    """The hostname that a process of restic gets, which it writes into its locks.
+
+    restic takes a lock for abandoned if it has the own hostname and no process with its ID exists, and to find that out
+    sends SIGHUP to whatever has this ID now. With these names, that only ever concerns one process of one machine.
+    """
+    identity = hashlib.sha256()
+    for path in _MACHINE:
+        with contextlib.suppress(OSError), open(path, "rb") as stream:
+            identity.update(stream.read())
+    return f"{socket.gethostname()[:30]}-{identity.hexdigest()[:12]}-{pid}"
+
+
+def _taken(entry: t.Mapping[str, t.Any]) -> float:
+    """When the snapshot in an entry of a restic repository was taken, from the name of its file.
+
+    restic's own time is in the time zone of the host.
+    """
+    stamps = _STAMP.findall(" ".join(entry["paths"]))
+    return float(calendar.timegm(time.strptime(stamps[0], "%Y%m%dT%H%M%SZ"))) if stamps else 0.0

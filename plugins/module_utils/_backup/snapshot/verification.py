@@ -1,0 +1,235 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Take a snapshot, and prove that it has the content of the cluster.
+
+A snapshot is proven by restoring it into a temporary directory, which verifies its checksum, and by starting etcd
+there: its hash of all keys and revisions (HashKV) must be the one of the cluster's members at the same revision.
+
+A member that hashes its keys applies no writes and answers no reads (3.4 to 3.7). That takes minutes if they are not in
+memory, as etcd reads its file in random order. So no member is asked for the hash of a large database: a snapshot of
+another one is started in the same way.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import tempfile
+import time
+import typing as t
+
+from ..._data_directory.restore_note import restored
+from ..._machine.files import verify_free
+from .binaries import Programs
+from .directory import locked, make_directory, service_user_of
+from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, space_for, verify
+from .server import Hash, serving
+from .unprivileged import scratch_directory
+
+SHORTEN = "Free space there, or shorten etcd_backup_keep."
+ATTEMPTS = 3  # if the cluster compacts its history meanwhile, the hashes cannot be compared
+DISCARDED = "not compared with the members, which have discarded the history since then"
+LARGE = 32 << 20  # bytes; with the shortest keys, etcd hashes them in 0.4 s
+STALL = 0.5  # seconds without writes that comparing hashes may cost a member
+_SOON = 60.0  # seconds; a snapshot that takes longer is not taken again, as each would be compacted meanwhile
+_LOGS = 160 << 20  # bytes that etcd reserves for the log of a new member
+
+
+class Cluster:
+    """The cluster as one member sees it.
+
+    :raises SnapshotError: the member has no quorum.
+    """
+
+    def __init__(self, programs: Programs) -> None:
+        self._programs = programs
+        answers = programs.ask("endpoint", "status")
+        if not answers:
+            raise SnapshotError(f"{programs.endpoint} does not answer. Check the member.")
+        status = answers[0]
+        self.version = str(status["Status"]["version"])
+        self.size = int(status["Status"]["dbSize"])
+        self._own = int(status["Status"]["header"]["member_id"])
+        self._leader = int(status["Status"].get("leader", 0))
+        listed = programs.ask("member", "list")  # needs a quorum
+        self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *restored(programs.data_dir)[1])
+        self._members = listed["members"]
+        self.urls = {str(member["name"]): tuple(member["peerURLs"]) for member in self._members if member.get("name")}
+        self.voters = sum(not member.get("isLearner") for member in self._members)
+        self.member = next(
+            (str(member.get("name", "")) for member in self._members if int(member["ID"]) == self._own), ""
+        )
+
+    @classmethod
+    def known_ids(cls, programs: Programs) -> tuple[str, ...]:
+        """All IDs of the cluster that the programs connect to; none if it does not answer."""
+        try:
+            return cls(programs).ids
+        except SnapshotError:
+            return ()
+
+    def is_next(self, period: int) -> bool:
+        """Whether this member is the one of its healthy voters that takes the snapshot of a period."""
+        healthy = sorted(self._healthy())
+        return healthy[period % len(healthy)] == self._own
+
+    def another(self) -> str:
+        """The URL of another healthy member, a follower if there is one; empty if there is none.
+
+        It has all revisions that this one had when it was asked, as a healthy member has answered a linearizable read.
+        """
+        others = [(member == self._leader, url) for member, url in self._healthy().items() if member != self._own]
+        return min(others, default=(False, ""))[1]
+
+    def _healthy(self) -> dict[int, str]:
+        """A URL of each healthy voter by ID. This member is one."""
+        answers = {entry["endpoint"]: entry for entry in self._programs.ask("endpoint", "health", "--cluster")}
+        return {
+            int(entry["ID"]): url
+            for entry in self._members
+            for url in entry.get("clientURLs", ())
+            if not entry.get("isLearner")
+            and (int(entry["ID"]) == self._own or (url in answers and _is_healthy(answers[url])))
+        }
+
+    def hashes(self, revision: int) -> dict[str, Hash]:
+        """HashKV of every member that answers in time, by endpoint."""
+        try:
+            answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
+        except SnapshotError:
+            # With a login, etcdctl gives up at the first member that is down or is a standby member.
+            answers = []
+            for member, url in self._healthy().items():
+                endpoint = "" if member == self._own else url
+                answers += self._programs.ask("endpoint", "hashkv", f"--rev={revision}", endpoint=endpoint) or ()
+        return {
+            entry["Endpoint"]: Hash(
+                revision, int(entry["HashKV"]["hash"]), int(entry["HashKV"].get("compact_revision", 0))
+            )
+            for entry in answers
+        }
+
+
+def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
+    """Take a snapshot and prove it.
+
+    Nothing in the directory looks like a snapshot before it is proven.
+
+    :raises SnapshotError: there is no quorum or no space, or the snapshot does not have the cluster's content.
+    """
+    seen = Cluster(programs)
+    make_directory(directory, service_user_of(programs.owner))
+    with locked(directory):
+        free = verify_free(directory, seen.size + _LOGS, "the snapshot", SnapshotError, SHORTEN)
+        prove = prove and free > 2 * seen.size + _LOGS
+        attempts = 0
+        while True:
+            attempts += 1
+            with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+                snapshot = _take(programs, seen, cluster, temporary, prove=prove)
+                if snapshot.problem != DISCARDED or attempts == ATTEMPTS or time.time() - snapshot.time > _SOON:
+                    return keep_snapshot(snapshot, directory)
+
+
+def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
+    moment = time.time()
+    stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
+    path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
+    programs.save(path)
+    content, problem = Hash(0, 0, 0), "it was not restored for a test"
+    if prove and seen.size > LARGE:
+        content, problem = _hash_of_two(programs, seen, path, directory)
+    elif prove:
+        content = hash_of(programs, path, directory)
+        problem = compare_with(seen, content)
+    else:
+        verify(path)
+    return Snapshot(
+        path=path,
+        cluster=cluster,
+        cluster_id=seen.ids[0],
+        member=seen.member,
+        version=seen.version,
+        revision=content.revision,
+        time=moment,
+        size=os.path.getsize(path),
+        hash=content.value,
+        proven=not problem,
+        problem=problem,
+        former_ids=seen.ids[1:],
+        members=seen.urls,
+    )
+
+
+def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
+    """The hash of a snapshot, and why it is not proven with a second one, which another member returns.
+
+    The second one is saved first, since the cluster may soon discard the history that both have.
+
+    :raises SnapshotError: they have different data.
+    """
+    other, second = seen.another(), f"{path}.second"
+    lacking = "" if other else "other healthy member"
+    if other and shutil.disk_usage(directory).free < 2 * seen.size + _LOGS:
+        lacking = "space for the data of another member"
+    if lacking:
+        content = hash_of(programs, path, directory)
+        stalls = content.seconds > STALL
+        return content, f"not compared, as there is no {lacking}" if stalls else compare_with(seen, content)
+    members = {}
+    with contextlib.suppress(SnapshotError):  # the own one is as good as before
+        programs.save(second, other)
+    content = hash_of(programs, path, directory)
+    with contextlib.suppress(SnapshotError):
+        members[other] = hash_of(programs, second, directory, content.revision)
+    return content, _compare(content, members)
+
+
+def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) -> Hash:
+    """Restore a snapshot into ``directory`` and start it. Returns the hash of its content, by default all of it.
+
+    :raises SnapshotError: it is damaged, or etcd does not start with it.
+    """
+    size = os.path.getsize(path) if os.path.exists(path) else 0
+    with scratch_directory(directory, programs.owner, space_for(size) + _LOGS) as scratch:
+        data_dir = os.path.join(scratch, "data")
+        programs.restore(path, data_dir)
+        with serving(programs, data_dir, leaderless=50) as server:
+            return server.hash(revision)
+
+
+def compare_with(seen: Cluster, hashed: Hash) -> str:
+    """What is wrong with the members' data, or why it is not compared; empty if it is the same.
+
+    :raises SnapshotError: most members have other data.
+    """
+    if hashed.seconds > STALL:
+        return f"not compared with the members, whose clients would wait for {hashed.seconds:.1f} s or longer"
+    return _compare(hashed, seen.hashes(hashed.revision))
+
+
+def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
+    """What is wrong with the members' data, or why it cannot be compared; empty if nothing is.
+
+    :raises SnapshotError: most members have other data than the snapshot.
+    """
+    if not members:
+        return "not compared with the members, which did not return their data"
+    comparable = {endpoint: member for endpoint, member in members.items() if member.compacted == proof.compacted}
+    if not comparable:
+        return DISCARDED
+    other = [endpoint for endpoint, member in comparable.items() if member.value != proof.value]
+    if 2 * len(other) >= len(comparable):
+        raise SnapshotError(
+            f"The snapshot does not have the same content as {', '.join(other)} at revision {proof.revision}. The data "
+            "of a member is damaged: compare `etcdctl endpoint hashkv --cluster`, and replace the one that differs."
+        )
+    return f"{', '.join(other)} has other data at revision {proof.revision}: replace this member" if other else ""
+
+
+def _is_healthy(answer: t.Mapping[str, t.Any]) -> bool:
+    """A full database does not prevent a snapshot."""
+    return bool(answer.get("health")) or "NOSPACE" in str(answer.get("error", ""))

@@ -1,0 +1,274 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a restic repository has of one cluster, though others of the same name use it, too."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import re
+import tempfile
+import time
+import typing as t
+
+from ..._core.identity import Identity, known_ids
+from ..._machine.files import verify_free
+from ..._machine.owner_files import UnsafePathError, require_plain_tree
+from ..snapshot.files import Snapshot, SnapshotError, of_cluster, snapshots, space_for
+from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
+from ..snapshot.restic import Entry, Restic, content, numbers_in
+from .candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
+from .pieces import directory_of
+from .stored import Kept
+from .stored_logs import StoredLog, logs_to_read, parse_log
+
+_MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
+_COMPARED = 3  # descriptions that are read if entries lack a state, besides descriptions from the future
+
+
+class Listed(t.NamedTuple):
+    """A snapshot in the repository, whose ``path`` is the ID of its entry, with its state as far as that is known."""
+
+    snapshot: Snapshot
+    state: RaftState
+
+
+class Compared(t.NamedTuple):
+    """A snapshot or a WAL archive that was considered for the latest state."""
+
+    time: float
+    revision: int
+    entry_id: str
+    is_log: bool = False
+
+
+class OwnBackups(Restic):
+    """The snapshots of the cluster with an identity. ``option`` chooses another one by its ``ID``.
+
+    ``compared`` collects the backups with the cluster's last ID that were considered for the latest state.
+    """
+
+    def __init__(
+        self,
+        identity: Identity,
+        cluster: str,
+        environment: t.Mapping[str, t.Any],
+        program: str = "restic",
+        *,
+        option: str = "-e etcd_restore=restic@ID",
+        **limits: float,
+    ) -> None:
+        super().__init__(cluster, environment, program, **limits)
+        self._identity = identity
+        self._option = option
+        self._archive_name = directory_of("", cluster)
+        self.compared: list[Compared] = []
+
+    def others(self) -> list[Candidate]:
+        """The other clusters with this name that have snapshots there."""
+        return self._own_and_others()[1]
+
+    def verified_others(self) -> list[Candidate]:
+        """The same before a restore.
+
+        :raises SnapshotError: this cluster has probably taken the place of another one, whose backup may be meant.
+            Whoever has named a cluster by its ID, so that no more is known of it, is not asked.
+        """
+        own, others = self._own_and_others()
+        exists = self._identity.ids and self._identity != Identity(self._identity.ids)
+        if own and exists and replaced(own[0], others):
+            raise SnapshotError(
+                "This cluster is new, and has probably taken the place of another one. The repository has backups of "
+                f"{clusters_text([*own, *others], time.time())}.",
+                remedy=self.remedy,
+            )
+        return others
+
+    def like(self) -> list[Candidate]:
+        """The clusters with this name that have snapshots there, and those of other names whose members had the
+        addresses of this one's.
+        """
+        entries_by_name: dict[str, list[Entry]] = {}
+        for entry in self._latest_first(of_all=True):
+            entries_by_name.setdefault(entry["hostname"], []).append(entry)
+        found = []
+        for name, entries in entries_by_name.items():
+            if name == self._cluster:
+                found += self._candidates(entries)
+            elif any(_member_of(entry) in self._identity.members for entry in entries):
+                found += [other for other in self._candidates(entries) if self._identity.is_same(other.identity)]
+        now = time.time()
+        return sorted(found, key=lambda each: (not is_in_future(each.last, now), each.last), reverse=True)
+
+    @property
+    def remedy(self) -> str:
+        """How to choose one of several clusters."""
+        return f"Add the ID of one: {self._option}"
+
+    def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
+        found = self._candidates(self._latest_first())
+        owner = owner_among(self._identity, [candidate.identity for candidate in found])
+        own = [candidate for candidate in found if owner is not None and is_of(candidate.identity, owner)]
+        return own, [candidate for candidate in found if candidate not in own]
+
+    def _own(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
+        """The snapshots of the cluster. If it has lost its data, it has no ID, and all are compared.
+
+        :raises SnapshotError: then it is not certain which are its own.
+        """
+        if self._identity.ids:
+            yield from of_cluster(self._identity.ids, map(self._known, newest_first))
+            return
+        taken = [(Kept((), (snapshot,)).identity, snapshot) for snapshot in self._identified(newest_first)]
+        owner = owner_among(self._identity, [identity for identity, _snapshot in taken])
+        if taken and owner is None:
+            found = clusters_text(self._candidates(newest_first), time.time())
+            text = f"It is not certain which backups are of this cluster. There are those of {found}."
+            raise SnapshotError(text, remedy=self.remedy)
+        yield from (snapshot for identity, snapshot in taken if owner is not None and is_of(identity, owner))
+
+    def _candidates(self, newest_first: t.Sequence[Entry]) -> list[Candidate]:
+        """The clusters that have these entries.
+
+        Of those that released versions have stored, only the first and the last one of each member are read.
+        """
+        ends: dict[str, list[Entry]] = {}
+        for entry in newest_first:
+            if not self._tagged(entry).ids:
+                ends.setdefault(_member_of(entry), [entry, entry])[1] = entry
+        read = [entry["id"] for pair in ends.values() for entry in pair]
+        chosen = [entry for entry in newest_first if entry["id"] in read or self._tagged(entry).ids]
+        return candidates(
+            [
+                Candidate(one.cluster, Kept((), (one,)).identity, one.time, one.time, one.revision)
+                for one in self._identified(chosen)
+            ]
+        )
+
+    def _identified(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
+        """Snapshots with the members of their clusters, which only descriptions have. Of each cluster, one is read."""
+        read: list[Snapshot] = []
+        now = time.time()
+        for entry in newest_first:
+            tagged = self._tagged(entry)
+            ids = set(known_ids(tagged.ids))
+            of_same = [snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)]
+            same = next(iter(of_same), None)
+            # A snapshot from the future must not stand for its cluster, so the next one is read for its revision.
+            if same is None or not any(tagged.revision or not is_in_future(each.time, now) for each in of_same):
+                read.append(self._described(entry))
+                yield read[-1]
+            else:
+                yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
+
+    def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
+        """List the cluster's snapshots, the newest state first. With a time, list the snapshots ``before`` that time,
+        the latest first.
+
+        :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
+        """
+        entries = {entry["id"]: entry for entry in self._latest_first()}
+        own = (_listed(snapshot, entries[snapshot.path]) for snapshot in self._own(list(entries.values())))
+        if before is not None:
+            return (each for each in own if each.snapshot.time <= before)
+        return iter(sort_newest_first(self._comparable(own, entries), _age_of))
+
+    def _comparable(self, own: t.Iterable[Listed], entries: t.Mapping[str, Entry]) -> list[Listed]:
+        """Return the snapshots that may have the newest state.
+
+        Entries of earlier releases only have a revision in their description, and reading a description takes a call
+        of restic. Therefore only the latest of these entries are compared.
+        """
+        found: dict[str, Listed] = {}
+        now, compared = time.time(), 0
+        for each in own:
+            entry = entries[each.snapshot.path]
+            found[entry["id"]] = each
+            if not numbers_in(entry) and not each.snapshot.size:  # only a description has the size
+                with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
+                    found[entry["id"]] = _listed(self._described(entry), entry)
+            compared += not is_in_future(each.snapshot.time, now)
+            if compared == _COMPARED:
+                break
+        ids = {cluster_id for each in found.values() for cluster_id in each.snapshot.ids}
+        with_state = (self._tagged(entry) for entry in entries.values() if numbers_in(entry))
+        for snapshot in of_cluster(ids, with_state):
+            found.setdefault(snapshot.path, _listed(snapshot, entries[snapshot.path]))
+        return list(found.values())
+
+    def fetch(self, directory: str, before: float | None = None) -> Snapshot:
+        """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
+
+        :raises SnapshotError: there is no snapshot, it is not certain which belong to the cluster, or restic failed.
+        """
+        listed = self.list_snapshots(before)
+        newest = next(listed, None)
+        if newest is None:
+            when = " from before that time" if before else ""
+            found = self._candidates(self._latest_first())
+            others = [other for other in found if before is None or other.first <= before]
+            text = f"The restic repository has no snapshot of the cluster {self._cluster}{when}."
+            text += f" It has those of {clusters_text(others, time.time())}." if others else ""
+            raise SnapshotError(text, remedy=self.remedy if others else "")
+        if before is None:
+            same = (each.snapshot for each in listed if each.snapshot.ids[:1] == newest.snapshot.ids[:1])
+            self.compared += [Compared(each.time, each.revision, each.path) for each in same]
+        return self.fetch_snapshot(newest, directory)
+
+    def fetch_snapshot(self, listed: Listed, directory: str) -> Snapshot:
+        """Restore a snapshot into ``directory``.
+
+        :raises SnapshotError: restic failed, or the entry has no snapshot.
+        """
+        self._restore(listed.snapshot.path, directory)
+        for folder, _folders, _files in os.walk(directory):
+            for snapshot in snapshots(folder):
+                return snapshot
+        raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
+
+    def fetch_logs(self, directory: str, ids: t.Sequence[str], moment: float | None = None) -> t.Iterator[str]:
+        """Restore the WAL archives that may have a moment, by default the latest state. The best archive comes first.
+
+        Each archive gets its own directory below ``directory``, because the pieces of two timelines have the same
+        numbers. Yield the backup directory in it. Archives of clusters with other IDs are left out.
+        """
+        logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
+        chosen = logs_to_read(logs, moment, time.time())
+        same = (log for log in chosen if log.ids[:1] == tuple(ids[:1]))
+        self.compared += [Compared(log.until, log.end.revision, log.id, is_log=True) for log in same if log.end]
+        os.makedirs(directory, exist_ok=True)
+        for log in chosen:
+            yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
+
+    def _fetch_log(self, log: StoredLog, directory: str) -> str:
+        self._restore(log.id, directory)
+        archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
+        return next(archives, directory)
+
+    def _restore(self, entry: str, directory: str) -> None:
+        """:raises Refused: a member on the same disk would have no space left."""
+        size = content(self._call("stats", "--json", "--no-lock", entry))["total_size"]
+        os.makedirs(directory, exist_ok=True)
+        verify_free(directory, space_for(size), "a restore from the restic repository")
+        self._call("restore", entry, "--target", directory, "--no-lock")
+        try:
+            require_plain_tree(directory)  # any host that shares the repository can have stored links
+        except UnsafePathError as error:
+            raise SnapshotError(f"The entry {entry[:8]} of the restic repository is not a backup: {error}.") from None
+
+
+def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
+    numbers = numbers_in(entry)[: len(RaftState._fields)]
+    return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
+
+
+def _age_of(listed: Listed) -> Age:
+    return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
+
+
+def _member_of(entry: Entry) -> str:
+    """The name of the member that an entry was taken from, as the name of its file has it."""
+    return next((match[1] for match in map(_MEMBER.search, entry["paths"]) if match), "")

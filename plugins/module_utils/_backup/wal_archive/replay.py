@@ -1,0 +1,201 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Let etcd apply the archived log of a member to an earlier database, and tell how much a member had at a moment.
+
+etcd reads all of a log at once, so it gets it in portions. It takes a raft snapshot after each, and reads the next one
+from there on. It runs as a member that the cluster does not have, so it never becomes the leader: one would end leases
+and add entries.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import time
+import typing as t
+
+from ..._data_directory.wal_record import (
+    CHECKSUM,
+    ENTRY,
+    METADATA,
+    SNAPSHOT,
+    STATE,
+    bridge,
+    crc32c,
+    encoded,
+    fields,
+    frame,
+    message,
+    number,
+)
+from ..._data_directory.wal_tail import adapted, is_raft_snapshot_name, is_whole_raft_snapshot, raft_snapshot
+from ..._machine.files import verify_free
+from ..._machine.owner_files import copy_stream, open_file, read_file
+from ..._machine.progress import IDLE_SERVER, PATIENCE, Progress
+from ..snapshot.binaries import Programs
+from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
+from ..snapshot.server import Hash, TemporaryServer, serving
+from .pieces import Content, Piece, committed, read_content, read_piece
+
+PORTION = 32 << 20  # bytes of records, after which a portion ends. etcd needs several times as much memory
+_FILE = f"{0:016x}-{0:016x}.wal"
+_STRANGER = 1  # the ID of a member that no cluster has
+_LEADERLESS = 20  # seconds; shorter leases of the last moment would last longer afterwards
+_RESERVE = 256 << 20  # bytes that are left free for a member on the same disk
+# A member may need these to start with its data. Nothing else depends on them here.
+_TOLERANT: dict[str, t.Any] = {"ETCD_MAX_LEARNERS": str(1 << 20), "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE": "true"}
+_SKIP = "write-only-skip-check"  # so that 3.6 starts where keys of the API v2 are left
+_PAUSE = 0.05
+
+
+def replayed(programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str) -> Hash:
+    """Make the data directory of a member that has applied a log up to an index. Returns the hash of its content.
+
+    For the parameters see ``begin`` and ``lay_out``.
+
+    :raises SnapshotError: a file is damaged, or etcd does not start with it.
+    """
+    begin(base, raft, data_dir)
+    while True:
+        reached = lay_out(data_dir, pieces, index)
+        with applied(programs, data_dir, reached) as server:
+            if reached == index:
+                return server.hash()
+
+
+def begin(base: str, raft: Piece, data_dir: str) -> None:
+    """Make a data directory without a log.
+
+    :param base: a snapshot; empty for a log that begins with the cluster.
+    :param raft: the piece with the raft snapshot from which etcd reads the log.
+    :raises SnapshotError: a file is damaged, or there is no space.
+    """
+    database = os.path.join(data_dir, "member", "snap")
+    os.makedirs(database, mode=0o700)
+    _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION)
+    if base:
+        copy = os.path.join(database, "db")
+        with open_file(base) as source:
+            copy_stream(source, copy)
+        os.truncate(copy, os.path.getsize(copy) - CHECKSUM_SIZE)
+    content = read_content(raft.path)
+    if content.raft_name:
+        if not is_raft_snapshot_name(content.raft_name):  # any host that shares the repository can have written it
+            raise SnapshotError(f"{raft.path} is damaged: {content.raft_name!r} is not the name of a raft snapshot.")
+        with open(os.path.join(database, content.raft_name), "wb") as stream:
+            stream.write(bytes.fromhex(content.raft_data))
+
+
+def _adapted(_piece: Piece, content: Content, records: bytes) -> bytes:
+    return adapted(records, content.checksum, bytes.fromhex(content.metadata))
+
+
+def lay_out(
+    data_dir: str,
+    pieces: t.Sequence[Piece],
+    index: int,
+    adapt: t.Callable[[Piece, Content, bytes], bytes] = _adapted,
+    end: Piece | None = None,
+) -> int:
+    """Write the next portion of the log up to an index. Returns up to which entry etcd takes a raft snapshot.
+
+    It does if there are two more than in the one before, so the last portion has an entry without content at its end.
+
+    :param adapt: makes records of a piece that etcd can apply.
+    :param end: after this piece, a portion ends even if it is small.
+    """
+    database, log = os.path.join(data_dir, "member", "snap"), os.path.join(data_dir, "member", "wal")
+    shutil.rmtree(log, ignore_errors=True)
+    os.makedirs(log, mode=0o700)
+    mark = _mark(os.path.join(database, raft_snapshot(database)[0]))
+    begun = number(mark[1])
+    covered = [position for position, piece in enumerate(pieces) if piece.last <= begun]
+    rest = pieces[covered[-1] + 1 if covered else 0 :] or pieces[-1:]
+    term, checksum, size, last = number(mark[2]), 0, 0, 0
+    with open(os.path.join(log, _FILE), "wb") as stream:
+        for following, piece in enumerate(rest, 1):
+            content, records = read_piece(piece.path)
+            if piece is rest[0]:
+                stream.write(_head(content, mark))
+            stream.write(adapt(piece, content, records))
+            term, checksum, size = max(term, content.term), content.position[3], size + len(records)
+            if (size >= PORTION or piece is end) and rest[following:]:
+                last = committed(piece, rest[following:])
+                if begun + 2 < last < index:
+                    break
+        else:
+            last = index + 1
+            empty = frame(ENTRY, encoded({1: 0, 2: term, 3: last}), checksum)
+            stream.write(empty)
+            checksum = number(fields(empty[8:]).get(2))
+        stream.write(frame(STATE, encoded({1: term, 2: 0, 3: last}), checksum) + bytes(8))  # zeros mark the end
+    return last - 1
+
+
+@contextlib.contextmanager
+def applied(
+    programs: Programs, data_dir: str, index: int, *, alone: bool = False, **settings: t.Any
+) -> t.Iterator[TemporaryServer]:
+    """A server that has applied its log up to an index, and has written that to its database.
+
+    Without others, etcd does not write what it has applied in the last moment before it ends. It does so before it
+    takes a raft snapshot. With the log of a member itself, it runs ``alone``, and elects no leader for some seconds. A
+    learner never does, so the log must say that its entries are committed.
+
+    :raises SnapshotError: etcd does not start with this data, or does not apply the log.
+    """
+    database = os.path.join(data_dir, "member", "snap")
+    skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP} if programs.knows(_SKIP) else {}
+    with serving(
+        programs,
+        data_dir,
+        leaderless=_LEADERLESS if alone else 0,
+        ETCD_SNAPSHOT_COUNT="1",
+        **_TOLERANT,
+        **skips,
+        **settings,
+    ) as server:
+        progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
+        while not _has_snapshot(database, index):
+            server.verify_running(progress)
+            _verify_space(data_dir)
+            time.sleep(_PAUSE)
+        yield server
+
+
+def _verify_space(directory: str, needed: int = 0) -> None:
+    """:raises SnapshotError: a member on this disk would have too little."""
+    verify_free(directory, needed + _RESERVE, "the log beside the member", SnapshotError)
+
+
+def _has_snapshot(database: str, index: int) -> bool:
+    name, reached = raft_snapshot(database)
+    if reached < index or not name:
+        return not index
+    return is_whole_raft_snapshot(read_file(os.path.join(database, name)))
+
+
+def _mark(raft: str) -> dict[int, int | bytes]:
+    """What the log has about a raft snapshot: index, term, and the IDs of the members."""
+    data = read_file(raft) if os.path.isfile(raft) else b""
+    metadata = fields(message(fields(message(fields(data), 2)), 2))
+    mark: dict[int, int | bytes] = {1: number(metadata.get(2)), 2: number(metadata.get(3))}
+    return {**mark, 3: message(metadata, 1)} if data else mark
+
+
+def _head(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
+    """The beginning of a log, up to the records of a piece."""
+    cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
+    metadata, raft = encoded({1: _STRANGER, 2: cluster_id}), encoded(mark)
+    first = crc32c(metadata, content.checksum)
+    return b"".join(
+        (
+            frame(CHECKSUM, b"", content.checksum),
+            frame(METADATA, metadata, content.checksum),
+            frame(SNAPSHOT, raft, first),
+            bridge(crc32c(raft, first), content.checksum),
+        )
+    )

@@ -1,0 +1,163 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Store a member's WAL archive in a restic repository, and choose among the stored archives.
+
+Each entry has the whole archive, so it replaces the entries before it. That is not true after the machine was reset to
+an image. The member then begins a new timeline, and the last entry of the previous timeline stays in the repository.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import time
+import typing as t
+
+from ..._core.duration import epoch_of
+from ..snapshot.files import SnapshotError
+from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
+from ..snapshot.restic import Entry, Restic, ids_in, numbers_in
+from .pieces import Chain, read_content
+from .timeline import read_end
+
+_TIMELINE = "timeline="  # begins a tag, which the first timeline of a member does not have
+_MAX_FORGOTTEN = 1000  # entries for one command line
+
+
+class LogEnd(t.NamedTuple):
+    """Where a stored archive ends. This is stored with each entry, and the order of the fields must not change.
+
+    ``serial`` counts the entries of a timeline, and ``since`` is the first time that differs from the previous
+    timeline. ``piece`` is the number of the last piece, and ``checksum`` is the running checksum of the WAL there.
+    """
+
+    serial: int
+    since: int
+    until: int
+    piece: int
+    checksum: int
+    revision: int
+    term: int
+    last: int
+
+
+@dataclasses.dataclass(frozen=True)
+class StoredLog:
+    """An entry with a WAL archive. ``end`` is ``None`` in entries from before timelines were tracked."""
+
+    id: str
+    member: str
+    timeline: str
+    ids: tuple[str, ...]
+    stored_at: float
+    end: LogEnd | None = None
+
+    @property
+    def until(self) -> float:
+        """The time at which the archive ends."""
+        return self.end.until if self.end else self.stored_at
+
+
+def parse_log(entry: Entry) -> StoredLog:
+    """Convert an entry of ``restic snapshots``."""
+    tags, numbers = entry["tags"], numbers_in(entry)
+    size = len(LogEnd._fields)
+    return StoredLog(
+        id=entry["id"],
+        member=",".join(sorted(tag for tag in tags if "=" not in tag)),
+        timeline=next((tag for tag in tags if tag.startswith(_TIMELINE)), ""),
+        ids=ids_in(entry),
+        stored_at=epoch_of(entry["time"]),
+        end=LogEnd(*numbers[:size]) if len(numbers) >= size else None,
+    )
+
+
+def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
+    """Return the last entry of each timeline of each member."""
+
+    def order(log: StoredLog) -> tuple[int, bool, float]:
+        return log.end.serial if log.end else 0, not is_in_future(log.stored_at, now), log.stored_at
+
+    return list({(log.member, log.timeline): log for log in sorted(logs, key=order)}.values())
+
+
+def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) -> list[StoredLog]:
+    """Return the entries that may have a moment, by default the latest state. The best entry comes first."""
+
+    def age_of(log: StoredLog) -> Age:
+        if log.end is None:
+            return Age(log.ids, RaftState(), 0.0 if is_in_future(log.stored_at, now) else log.stored_at)
+        return Age(log.ids, RaftState(log.end.revision, log.end.term, log.end.last), log.end.until)
+
+    newest_first = sort_newest_first(last_entries(logs, now), age_of)
+    if moment is None:
+        return newest_first
+    # For an earlier moment, a timeline only has the state of the image.
+    begun = [log for log in newest_first if log.end is None or log.end.since <= moment]
+    # Without timelines, the last entry may be from after a reset. The first entries after the moment are not.
+    untracked = [log for log in logs if log.end is None and log.stored_at >= moment and log not in begun]
+    fallbacks = sorted(untracked, key=lambda log: log.stored_at)[:2]
+    return [*sorted(begun, key=lambda log: log.until + 1 <= moment), *fallbacks]
+
+
+def store_archive(
+    repository: Restic,
+    directory: str,
+    own: t.Sequence[Chain],
+    ids: t.Sequence[str],
+    *,
+    expired_before: float | None = None,
+) -> str:
+    """Store the archive in ``directory``. Return a message if this begins a new timeline.
+
+    :param own: the chains of the member, the chain that is growing last.
+    :param expired_before: if set, forget the entries that the new entry replaces, and the timelines that ended before
+        this time.
+    :raises SnapshotError: restic failed, or the last piece is damaged.
+    """
+    present = own[-1]
+    stored = [parse_log(entry) for entry in repository.list_logs(present.member_id)]
+    last = last_entries(stored, time.time())
+    continued = max((log for log in last if _is_contained(log, own)), key=lambda log: bool(log.end), default=None)
+    if continued is not None:
+        timeline = continued.timeline
+        serial, since = (continued.end.serial + 1, continued.end.since) if continued.end else (1, 0)
+    else:
+        timeline = f"{_TIMELINE}{os.urandom(4).hex()}" if last else ""
+        serial, since = 1, _first_time_after(present, last)
+    piece = present.pieces[-1]
+    checksum = read_content(piece.path).position[3]
+    end = LogEnd(serial, since, int(piece.until), piece.number, checksum, *read_end(present))
+    repository.store_log(directory, present.member_id, ids, timeline=timeline, numbers=end)
+    if expired_before is not None:
+        kept = {log.id for log in last if log.timeline != timeline and log.until >= expired_before}
+        repository.forget_logs([log.id for log in stored if log.id not in kept][:_MAX_FORGOTTEN])
+    if continued is None and last:
+        return (
+            "The repository has WAL entries of this member that this host does not have, as after a reset to an image. "
+            "They stay in the repository, and a new timeline begins."
+        )
+    return ""
+
+
+def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
+    """Return whether the archive on the host has the last piece of a stored archive."""
+    if log.end is None:
+        return True
+    for piece in (piece for chain in own for piece in chain.pieces):
+        if (piece.number, piece.last) == (log.end.piece, log.end.last):
+            with contextlib.suppress(SnapshotError):
+                if read_content(piece.path).position[3] == log.end.checksum:
+                    return True
+    return False
+
+
+def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
+    """Return when a chain was first written after the previous timelines had ended, or 0 if there are none."""
+    if not previous:
+        return 0
+    ended = max((log.until for log in previous if log.until <= chain.pieces[-1].until), default=0.0)
+    return int(next((piece.until for piece in chain.pieces if piece.until > ended), chain.pieces[-1].until))

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compare archived WALs with each other and with snapshots.
+
+A machine that is reset to an image keeps its cluster ID and member ID, and writes other entries with the same indexes.
+The WAL from before the reset and the WAL from after the reset are two timelines of one cluster.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+
+from ..._data_directory.wal_tail import Position, is_valid
+from ..snapshot.files import SnapshotError
+from ..snapshot.order import CLOCK_SKEW_SECONDS, RaftState, is_in_future
+from .pieces import Chain, read_content, revisions_at
+
+
+def read_end(chain: Chain) -> RaftState:
+    """Read how far a chain goes. Damaged pieces are skipped."""
+    revision = term = 0
+    for piece in reversed(chain.pieces):
+        with contextlib.suppress(SnapshotError):
+            content = read_content(piece.path)
+            revision, term = max(revision, content.applied[1]), max(term, content.term)
+        if term:  # pieces without entries have no term
+            break
+    return RaftState(revision, term, chain.pieces[-1].last)
+
+
+def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
+    """Return the chain that the member's WAL continues, or ``None`` if the WAL continues no chain."""
+    for chain in sorted(own, key=lambda chain: chain.pieces[-1].last, reverse=True):
+        with contextlib.suppress(SnapshotError):
+            if is_valid(wal_dir, Position(*read_content(chain.pieces[-1].path).position)):
+                return chain
+    return None
+
+
+def is_of_other_timeline(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
+    """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
+
+    There are three signs: the cluster had another revision at the snapshot's index; the member wrote the entry with
+    that index well after the snapshot was taken; or the chain ended before the snapshot, but with a higher revision.
+    A member that was down, or a wrong clock, can cause the last two signs. An older snapshot is the base in that case.
+    """
+    if not 0 < snapshot.last <= chain.pieces[-1].last:
+        return False
+    with contextlib.suppress(SnapshotError):  # a damaged piece is reported when it is replayed
+        lowest, highest = revisions_at(chain.pieces, snapshot.last)
+        if snapshot.revision and 0 < lowest <= highest and not lowest <= snapshot.revision <= highest:
+            return True
+        is_after_end = taken_at > max(piece.until for piece in chain.pieces) + 1
+        if is_after_end and not is_in_future(taken_at, time.time()) and read_end(chain).revision > snapshot.revision:
+            return True
+        # A time after the end of the chain comes from a clock that has been corrected since then.
+        return taken_at + CLOCK_SKEW_SECONDS < _written_at(chain, snapshot.last) <= chain.pieces[-1].until + 1
+    return False
+
+
+def _written_at(chain: Chain, index: int) -> float:
+    """Return when the member first wrote an entry with this index, or 0 if the archiver did not see that happen."""
+    piece = next(piece for piece in chain.pieces if piece.last >= index)
+    content = read_content(piece.path)
+    seen = next((moment for moment, last in content.moments if last >= index), 0.0)
+    existed_before = piece is chain.pieces[0] and (piece.number > 0 or not seen or seen == content.moments[0][0])
+    return 0.0 if existed_before or seen < content.timed_from else seen

@@ -1,0 +1,210 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What fills a database: sums for the prefixes that matter, in bounded memory. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import heapq
+import itertools
+import operator
+import typing as t
+
+from ..._client.client import KeyValue
+from ..._core.model import size_text
+from ..._core.text import aligned, shortened
+from ..._data_directory.revisions import KeyRevision
+
+_SHARE = 0.05  # of all, from which a prefix counts
+_SAME = 0.9  # of a prefix, from which a part of it stands for all
+_DEEPEST = 12  # levels of prefixes
+_CLOSED = 1000  # prefixes before those that do not matter are forgotten
+_TOP = 10
+_ENTRY = 16  # bytes in the database beside the entry itself
+_OTHER_FIELDS = 50  # bytes of an entry beside key and value, typically
+
+
+@dataclasses.dataclass
+class Usage:
+    """Sums for keys. ``size`` is what their present values take in the database, ``history`` what a compaction would
+    remove. ``revisions`` are all that are kept, the present ones included.
+    """
+
+    count: int = 0
+    size: int = 0
+    leased: int = 0
+    revisions: int = 0
+    history: int = 0
+
+    @property
+    def space(self) -> int:
+        return self.size + self.history
+
+    def add(self, other: Usage) -> None:
+        self.count += other.count
+        self.size += other.size
+        self.leased += other.leased
+        self.revisions += other.revisions
+        self.history += other.history
+
+
+class KeyUsage(t.NamedTuple):
+    """One key. ``writes`` is how often it was written since it was created, 0 if it is deleted."""
+
+    key: bytes
+    usage: Usage
+    writes: int
+
+
+def of_cluster(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
+    """What etcd's API shows of keys. It has no history."""
+    for entry in entries:
+        size = len(entry.key) + len(entry.value) + _OTHER_FIELDS
+        yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
+
+
+def of_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
+    """What a database shows of keys, from revisions sorted by key."""
+    for key, revisions in itertools.groupby(sorted_revisions, key=operator.attrgetter("key")):
+        number = stored = 0
+        for last in revisions:
+            number += 1
+            stored += last.stored + _ENTRY
+        size = 0 if last.deleted else last.stored + _ENTRY
+        yield KeyUsage(key, Usage(not last.deleted, size, bool(last.lease), number, stored - size), last.version)
+
+
+class Top:
+    """The keys with the highest numbers."""
+
+    def __init__(self) -> None:
+        self._heap: list[tuple[int, bytes]] = []
+
+    def add(self, number: int, key: bytes) -> None:
+        if len(self._heap) < _TOP:
+            heapq.heappush(self._heap, (number, key))
+        elif number > self._heap[0][0]:
+            heapq.heapreplace(self._heap, (number, key))
+
+    def highest(self) -> list[tuple[bytes, int]]:
+        return [(key, number) for number, key in sorted(self._heap, key=lambda pair: (-pair[0], pair[1]))]
+
+
+class Summary:
+    """Adds up keys, which must be sorted."""
+
+    def __init__(self, keys: t.Iterable[KeyUsage]) -> None:
+        self.total = Usage()
+        self.largest = Top()
+        self.most_written = Top()
+        self._open: list[tuple[bytes, Usage]] = []  # each prefix contains the next one
+        self._closed: dict[bytes, Usage] = {}
+        for key, usage, writes in keys:
+            self._add(key, usage)
+            self.largest.add(usage.size, key)
+            self.most_written.add(writes, key)
+        self._close(b"")
+
+    def prefixes(self) -> list[tuple[bytes, Usage]]:
+        """Prefixes with a good part of all space, the largest first.
+
+        One is left out if nearly all of it is in a longer one.
+        """
+        self._forget()
+        return sorted(
+            (
+                (prefix, usage)
+                for prefix, usage in self._closed.items()
+                if not any(
+                    other != prefix and other.startswith(prefix) and part.space >= _SAME * usage.space
+                    for other, part in self._closed.items()
+                )
+            ),
+            key=lambda pair: (-pair[1].space, pair[0]),
+        )
+
+    def _add(self, key: bytes, usage: Usage) -> None:
+        if self._open and not key.startswith(self._open[-1][0]):
+            self._close(key)
+        end = len(self._open[-1][0]) if self._open else 1  # most keys begin with a slash
+        while len(self._open) < _DEEPEST:
+            end = key.find(b"/", end) + 1
+            if not end:
+                break
+            self._open.append((key[:end], Usage()))
+        if self._open:
+            self._open[-1][1].add(usage)
+        self.total.add(usage)
+
+    def _close(self, key: bytes) -> None:
+        """Finish the prefixes with which a key does not begin."""
+        while self._open and not (key and key.startswith(self._open[-1][0])):
+            prefix, usage = self._open.pop()
+            if self._open:
+                self._open[-1][1].add(usage)
+            self._closed[prefix] = usage
+        if len(self._closed) > _CLOSED:
+            self._forget()
+
+    def _forget(self) -> None:
+        """Forget what does not matter now, as it will matter even less when there are more keys."""
+        least = _SHARE * self.total.space
+        self._closed = {prefix: usage for prefix, usage in self._closed.items() if usage.space >= least}
+
+
+# --- The result of the module ``usage_info`` as text ---
+
+_SHOWN = 5  # of the largest and the most often written keys
+_NAME = 60  # columns
+
+
+def text_of(result: t.Mapping[str, t.Any]) -> str:
+    """Tables for a terminal."""
+    total, file = result["total"], result["database"]
+    history = total.get("history")
+    often = [(entry["key"], f"{entry['writes']:,}") for entry in result["most_written"] if entry["writes"] > 1]
+    lines = [
+        f"keys: {total['count']:,} with {size_text(total['size'])}"
+        + (f", and {size_text(history)} of history" if history is not None else ""),
+        *_prefixes(result["prefixes"], total),
+        *_keys("LARGEST KEYS", "SIZE", [(entry["key"], size_text(entry["size"])) for entry in result["largest"]]),
+        *_keys("MOST OFTEN WRITTEN", "WRITES", often),
+        f"  leases: {result['leases']:,}, keys with a lease: {total['leased']:,}",
+        f"  file: {size_text(file['size'])}, of which a defragmentation gives {size_text(file['free'])} back",
+    ]
+    if history is None:
+        lines[-1] += f", and after a compaction up to {size_text(max(file['size'] - total['size'], 0))}"
+        lines.append("  The history of keys is not shown, since etcd's API does not have it. Read a snapshot to see it")
+    else:
+        lines[-1] += f", and after a compaction {size_text(file['free'] + history)}"
+    return "\n".join(lines)
+
+
+def _prefixes(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
+    if not prefixes:
+        return []
+    heads = {"PREFIX": "prefix", "KEYS": "count", "SIZE": "size", "HISTORY": "history"}
+    shown = {head: name for head, name in heads.items() if name in prefixes[0]}
+    whole = total["size"] + total.get("history", 0)
+    rows = [
+        [*(_cell(name, entry[name]) for name in shown.values()), f"{100 * _space(entry) / whole:.0f} %"]
+        for entry in prefixes
+    ]
+    return aligned([[*shown, "SHARE"], *rows])
+
+
+def _space(entry: t.Mapping[str, t.Any]) -> int:
+    return int(entry["size"] + entry.get("history", 0))
+
+
+def _cell(name: str, value: t.Any) -> str:
+    if name == "prefix":
+        return shortened(value, _NAME)
+    return f"{value:,}" if name == "count" else size_text(value)
+
+
+def _keys(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
+    rows = [(shortened(name, _NAME), number) for name, number in keys[:_SHOWN]]
+    return aligned([(title, unit), *rows]) if rows else []

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Users and roles: what is desired, and the calls that lead there from what etcd shows. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._client.key_range import KeyRange
+from ..._core.errors import InvalidInput, Refused
+
+ACCESS = ("read", "write", "readwrite")
+ROOT = "root"
+
+Permissions = t.Mapping[KeyRange, str]
+"""What a role may do with keys: one of ``ACCESS`` for each range."""
+
+Calls = t.Tuple["Call", ...]
+
+
+class Call(t.NamedTuple):
+    """A call of etcd's API that changes users or roles. The request may hold a password: it must never be shown."""
+
+    name: str
+    request: t.Mapping[str, t.Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class User:
+    """A user as desired.
+
+    ``certificate``: it has no password, and logs in by a certificate with its name. ``roles`` are all that it has, or
+    with ``append`` those that it has at least.
+    """
+
+    name: str
+    password: str | None = dataclasses.field(default=None, repr=False)
+    certificate: bool = False
+    roles: tuple[str, ...] = ()
+    append: bool = False
+
+
+def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) -> dict[KeyRange, str]:
+    """Permissions out of a list of ranges for each access. Those to read and to write add up.
+
+    :raises InvalidInput: a range has no keys.
+    """
+    permissions: dict[KeyRange, str] = {}
+    for access in ACCESS:
+        for text in keys_by_access.get(access) or ():
+            keys = KeyRange.parse(text)
+            permissions[keys] = _both(permissions.get(keys), access)
+    return permissions
+
+
+def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
+    """The reverse of ``parse_permissions``, in a stable order and without accesses that have no range."""
+    access_by_keys = permissions or {}
+    shown = {
+        access: sorted(str(keys) for keys in access_by_keys if access_by_keys[keys] == access) for access in ACCESS
+    }
+    return {access: ranges for access, ranges in shown.items() if ranges}
+
+
+def desired_permissions(observed: Permissions | None, desired: Permissions, *, append: bool) -> dict[KeyRange, str]:
+    """What a role may do in the end. With ``append`` it keeps what it may do."""
+    kept = dict(observed or {}) if append else {}
+    return {**kept, **{keys: _both(kept.get(keys), access) for keys, access in desired.items()}}
+
+
+def role_calls(role: str, observed: Permissions | None, desired: Permissions | None) -> Calls:
+    """``None`` stands for a role that does not exist. A permission that is replaced is never missing in between."""
+    if desired is None:
+        return () if observed is None else (Call("RoleDelete", {"role": role}),)
+    present = observed or {}
+    calls = [] if observed is not None else [Call("RoleAdd", {"name": role})]
+    for keys, access in desired.items():
+        if present.get(keys) != access:
+            permission = {"permType": access.upper(), **keys.request}
+            calls.append(Call("RoleGrantPermission", {"name": role, "perm": permission}))
+    calls += [Call("RoleRevokePermission", {"role": role, **keys.request}) for keys in present if keys not in desired]
+    return tuple(calls)
+
+
+def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls:
+    """The calls for a user that has these ``roles``, ``None`` if it does not exist.
+
+    :param login: what became of a login with the desired password: ``accepted``, ``refused``, ``certificate`` (the user
+        has no password), or empty where it was not tried.
+    :raises InvalidInput: the user does not exist, and has no way to log in.
+    :raises Refused: etcd gives no password to a user without one, and to make it anew may cost it roles.
+    """
+    calls: list[Call] = []
+    if roles is None and user.password is None and not user.certificate:
+        raise InvalidInput(f"There is no user {user.name} yet.", remedy="Set password or no_password.")
+    # etcd ignores a new password for a user without one, and cannot take one away
+    if roles is not None and login and user.certificate != (login == "certificate"):
+        lost = sorted(set(roles) - set(user.roles)) if user.append else []
+        if lost:
+            raise Refused(
+                f"The user {user.name} must be made anew to log in another way, and has roles that are not named.",
+                remedy=f"Name all its roles, without append: {', '.join([*user.roles, *lost])}.",
+            )
+        calls.append(Call("UserDelete", {"name": user.name}))
+        roles = None
+    if roles is None:
+        kind = {"options": {"no_password": True}} if user.certificate else {"password": user.password}
+        calls.append(Call("UserAdd", {"name": user.name, **kind}))
+    elif login == "refused" and user.password is not None:
+        calls.append(Call("UserChangePassword", {"name": user.name, "password": user.password}))
+    has = roles or ()
+    calls += [Call("UserGrantRole", {"user": user.name, "role": role}) for role in user.roles if role not in has]
+    if not user.append:
+        calls += [Call("UserRevokeRole", {"name": user.name, "role": role}) for role in has if role not in user.roles]
+    return tuple(calls)
+
+
+def _both(first: str | None, second: str) -> str:
+    return second if first in (None, second) else "readwrite"

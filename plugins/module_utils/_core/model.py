@@ -1,0 +1,692 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The data model: frozen dataclasses with no behaviour beyond what follows from their fields.
+
+Member and cluster IDs are lower-case hexadecimal strings without leading zeros, as etcdctl prints them. Sizes are in
+bytes, times in seconds. Classes named ``Observed…`` may hold anything; ``Desired`` has been validated. ``encode`` and
+``decode`` convert instances to and from plain data, for modules and plugins.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import types
+import typing as t
+
+from .identity import Identity
+from .version import Version
+
+
+class Clock(t.Protocol):
+    """The part of the module ``time`` that is used here, replaceable by tests."""
+
+    def monotonic(self) -> float:
+        pass
+
+    def time(self) -> float:
+        pass
+
+    def sleep(self, seconds: float) -> None:
+        pass
+
+
+class RunCommand(t.Protocol):
+    """``AnsibleModule.run_command``, replaceable by tests."""
+
+    def __call__(
+        self,
+        args: t.List[str],
+        *,
+        cwd: t.Optional[str] = None,
+        data: t.Optional[str] = None,
+        environ_update: t.Optional[t.Dict[str, str]] = None,
+    ) -> t.Tuple[int, str, str]:
+        pass
+
+
+# --- responses of etcd --------------------------------------------------------------------------------------------
+
+
+@dataclasses.dataclass(frozen=True)
+class Member:
+    """An entry of the member list."""
+
+    id: str
+    name: str
+    peer_urls: t.Tuple[str, ...]
+    client_urls: t.Tuple[str, ...] = ()
+    is_learner: bool = False
+
+    @property
+    def started(self) -> bool:
+        """Whether it has ever published itself."""
+        return bool(self.client_urls)
+
+    @property
+    def label(self) -> str:
+        """For messages: a member that never started may have no name."""
+        return self.name or self.id
+
+
+@dataclasses.dataclass(frozen=True)
+class Status:
+    """The answer of ``Maintenance.Status``. ``leader_id`` is empty if there is none.
+
+    ``downgrade`` is the target of a downgrade in progress, empty if there is none, and always before 3.6.
+    """
+
+    member_id: str
+    cluster_id: str
+    version: str
+    leader_id: str = ""
+    is_learner: bool = False
+    db_size: int = 0
+    db_size_in_use: int = 0
+    raft_index: int = 0
+    raft_applied_index: int = 0
+    raft_term: int = 0
+    revision: int = 0
+    storage_version: str = ""
+    errors: t.Tuple[str, ...] = ()
+    downgrade: str = ""
+
+
+def leader_of(statuses: t.Iterable[Status]) -> str:
+    """The leader's ID at the highest term: after an election, some servers still report the previous leader."""
+    named = [status for status in statuses if status.leader_id]
+    return max(named, key=lambda status: status.raft_term).leader_id if named else ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Alarm:
+    """``kind`` is ``NOSPACE`` or ``CORRUPT``."""
+
+    member_id: str
+    kind: str
+
+
+# The kind of alarm by which etcd refuses all writes that take space.
+NOSPACE = "NOSPACE"
+
+_DEFAULT_QUOTA = 2 * 2**30
+_LARGEST_REQUEST = 3 * 2**19  # etcd's default for max-request-bytes
+
+
+@dataclasses.dataclass(frozen=True)
+class Space:
+    """The size of a member's database file, and its ``quota-backend-bytes``: 0 is etcd's default, negative no limit."""
+
+    size: int
+    quota: int
+
+    @property
+    def has_room(self) -> bool:
+        """Whether etcd accepts another request of any size. Free pages within the file do not count."""
+        return self.quota < 0 or self.size + _LARGEST_REQUEST < self.limit
+
+    @property
+    def limit(self) -> int:
+        """The quota in effect, in bytes."""
+        return self.quota or _DEFAULT_QUOTA
+
+    @property
+    def least_quota(self) -> int:
+        """The smallest quota with room, in bytes."""
+        return self.size + _LARGEST_REQUEST + 1
+
+    @property
+    def percent(self) -> int:
+        """How much of the quota the file has reached."""
+        return 0 if self.quota < 0 else 100 * self.size // self.limit
+
+    def __str__(self) -> str:
+        return f"{size_text(self.size)} of {size_text(self.limit)}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Versions:
+    """The answer of ``GET /version``. ``cluster`` is empty until a new cluster has decided on its version."""
+
+    server: str
+    cluster: str = ""
+
+
+_UNITS = ("B", "KiB", "MiB", "GiB", "TiB")
+
+
+def size_text(size: int) -> str:
+    """Format a number of bytes, such as ``2.0 GiB``."""
+    value, unit = float(size), 0
+    while value >= 1024 and unit < len(_UNITS) - 1:
+        value, unit = value / 1024, unit + 1
+    return f"{value:.0f} {_UNITS[unit]}" if unit == 0 else f"{value:.1f} {_UNITS[unit]}"
+
+
+# --- what a host shows (module server_info) -----------------------------------------------------------------------
+#
+# The module returns this, and documents each field: the texts are there only.
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedSystem:
+    """The machine."""
+
+    hostname: str
+    default_address: str
+    addresses: t.Tuple[str, ...]
+    architecture: str
+    os_family: str
+    distribution: str
+    distribution_version: str
+    service_manager: str
+    uid: int = 0
+    own_names: t.Tuple[str, ...] = ()
+    temporary: t.Tuple[str, ...] = ()
+    boot_id: str = ""
+    pid_namespace: str = ""
+    reboot: t.Tuple[str, ...] = ()
+    servers: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedPath:
+    """An existing directory. Owner and group are IDs if they have no name."""
+
+    path: str
+    owner: str
+    group: str
+    mode: str
+
+
+@dataclasses.dataclass(frozen=True)
+class UnsafePath:
+    """A path that root relies on, but that another user can change."""
+
+    path: str
+    reason: str
+    correction: str
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedRelease:
+    """A directory that contains ``etcd``, or an image."""
+
+    path: str
+    version: str
+    trusted: bool = True
+
+
+@dataclasses.dataclass(frozen=True)
+class Keeper:
+    """What keeps a server running that another tool has put into a container, or made a part of itself."""
+
+    kind: str
+    name: str
+    restarts: str = ""
+    unit: str = ""
+    problem: str = ""
+    remedy: str = ""
+    ports: t.Optional[t.Dict[str, t.Tuple[str, ...]]] = None
+
+    def __str__(self) -> str:
+        return f"{self.kind} ({self.name})"
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedService:
+    """The service that runs the server."""
+
+    name: str
+    exists: bool
+    enabled: bool = False
+    state: str = "inactive"
+    main_pid: int = 0
+    restarts: int = 0
+    defined: float = 0.0
+    drop_ins: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    keeper: t.Optional[Keeper] = None
+    away: float = 0.0
+    queued: bool = False
+    queued_behind: t.Tuple[str, ...] = ()
+    error: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class PastChange:
+    """What this collection did to an instance."""
+
+    time: float
+    text: str
+    run: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedFiles:
+    """The files of an instance, with secrets hidden; ``None`` for those that do not exist."""
+
+    environment: t.Optional[t.Dict[str, str]] = None
+    bootstrap: t.Optional[t.Dict[str, str]] = None
+    unit: t.Optional[str] = None
+    release: t.Optional[str] = None
+    previous: bool = False
+    proxy: bool = False
+    unmanaged_proxy: bool = False
+    unmanaged: bool = False
+    past_changes: t.Tuple[PastChange, ...] = ()
+    guarded: bool = True
+    package: str = ""
+    away: bool = True
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedProcess:
+    """The running etcd, with secrets hidden. ``environment`` also has what flags and a configuration file set."""
+
+    pid: int
+    executable: str
+    environment: t.Dict[str, str]
+    started: float
+    replaced: bool = False
+    arguments: t.Tuple[str, ...] = ()
+    proxy: str = ""
+    outdated: t.Tuple[str, ...] = ()
+    keeper: t.Optional[Keeper] = None
+    surroundings: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    package: str = ""
+
+    @property
+    def release(self) -> str:
+        """The directory of the executable."""
+        return self.executable.rpartition("/")[0]
+
+
+@dataclasses.dataclass(frozen=True)
+class Listener:
+    """A process that accepts connections. Fields that this user may not read are 0 or empty."""
+
+    address: str
+    port: int
+    pid: int = 0
+    program: str = ""
+    unit: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class DataMove:
+    """A directory of a member that is desired elsewhere."""
+
+    path: str
+    target: str
+    size: int = 0
+    copied: bool = False
+    problem: str = ""
+
+    def __str__(self) -> str:
+        how = f" (copies {size_text(self.size)})" if self.copied else ""
+        return f"{self.path} to {self.target}{how}"
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedData:
+    """A data directory."""
+
+    path: str
+    wal_path: str
+    state: str
+    member_id: str = ""
+    cluster_id: str = ""
+    last_index: t.Optional[int] = None
+    last_term: int = 0
+    peer_urls: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    snapshot_index: t.Optional[int] = None
+    problem: str = ""
+    v2_index: t.Optional[int] = None
+    v2_reads: bool = False
+    v2_writes: bool = False
+    v2_keys: bool = False
+    promotion_index: int = 0
+    held: bool = False
+    missing_mounts: t.Optional[t.Tuple[str, ...]] = None
+    damage: str = ""
+    size: int = 0
+    free: t.Optional[int] = None
+    restored: int = 0
+    former_ids: t.Tuple[str, ...] = ()
+    former_end: t.Tuple[int, ...] = (0, 0)
+    unused: bool = False
+    moves: t.Tuple[DataMove, ...] = ()
+    stuck_term: int = 0
+
+    @property
+    def ids(self) -> t.Tuple[str, ...]:
+        """All IDs that the cluster had, the present one first."""
+        return (self.cluster_id, *self.former_ids)
+
+    @property
+    def initialised(self) -> bool:
+        """Whether etcd would start with this data and ignore all ``initial-*`` settings."""
+        return self.state == "initialised"
+
+    @property
+    def aside_command(self) -> str:
+        """The command that moves it aside. The directory itself may be a mount point, and the log elsewhere."""
+        command = f"mv {self.path}/member {self.path}/.aside-member"
+        apart = self.wal_path != f"{self.path}/member/wal"
+        return f"{command}; mv {self.wal_path} {self.wal_path}.aside" if apart else command
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedEndpoint:
+    """The answers of one endpoint.
+
+    ``denied``: a certificate is the reason if ``versions`` is ``None``, or else the lack of a user. ``last_known`` is
+    requested only from a server without a leader.
+    """
+
+    endpoint: str
+    healthy: bool
+    problem: str = ""
+    versions: t.Optional[Versions] = None
+    status: t.Optional[Status] = None
+    members: t.Optional[t.Tuple[Member, ...]] = None
+    alarms: t.Tuple[Alarm, ...] = ()
+    last_known: t.Optional[t.Tuple[Member, ...]] = None
+    denied: bool = False
+    silent_peers: t.Tuple[str, ...] = ()
+
+    @property
+    def may_be_healthy(self) -> bool:
+        """Whether it is healthy, or denies access to its health."""
+        return self.healthy or (self.denied and self.versions is None)
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedCertificate:
+    """A file of certificates. ``text`` is empty where it cannot be read or is too long."""
+
+    path: str
+    text: str
+    settings: t.Tuple[str, ...] = ()
+    problem: str = ""
+    obstacle: str = ""
+    unsafe: str = ""
+    key_group: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedBackup:
+    """The newest snapshot of the cluster on a host, and the timer that takes them."""
+
+    path: str = ""
+    member: str = ""
+    time: float = 0.0
+    revision: int = 0
+    size: int = 0
+    version: str = ""
+    proven: bool = False
+    count: int = 0
+    damaged: t.Tuple[str, ...] = ()
+    moments: t.Tuple[t.Tuple[float, float], ...] = ()
+    term: int = 0
+    reached: int = 0
+    revisions: t.Tuple[int, int] = (0, 0)
+    scheduled: bool = False
+    current: bool = False
+    failed: bool = False
+    foreign_units: t.Tuple[str, ...] = ()
+    stored: float = 0.0
+    not_stored: str = ""
+    problem: str = ""
+    identity: Identity = dataclasses.field(default_factory=Identity)
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedZone:
+    """A zone of firewalld with some of the host's addresses."""
+
+    name: str
+    addresses: t.Tuple[str, ...]
+    closed: t.Tuple[int, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedFirewall:
+    """A firewall that ``ufw`` or ``firewalld`` manages. What it has closed there is for the default zone."""
+
+    name: str
+    closed: t.Tuple[int, ...] = ()
+    zones: t.Tuple[ObservedZone, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedPolicy:
+    """What SELinux and fapolicyd go by on a machine that has one of them."""
+
+    labels: t.Dict[str, str]
+    beside_log: t.Tuple[str, ...] = ()
+    trusts: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class FenceRecord:
+    """The peer URLs of the members, by name, and the IDs that a cluster had before it was restored."""
+
+    members: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    former_ids: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedFence:
+    """What fencing finds on the host of a member in one of two data centers."""
+
+    record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
+    stop: str = ""
+    doubt: str = ""
+    problems: t.Tuple[str, ...] = ()
+    related_ids: t.Tuple[str, ...] = ()
+    serving_peers: t.Tuple[str, ...] = ()
+    watcher: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedHost:
+    """The observed state of one instance. ``nonce`` is a new random value for each observation."""
+
+    nonce: str
+    system: ObservedSystem
+    service: ObservedService
+    files: ObservedFiles
+    data: ObservedData
+    releases: t.Tuple[ObservedRelease, ...] = ()
+    directories: t.Tuple[ObservedPath, ...] = ()
+    user: bool = True
+    process: t.Optional[ObservedProcess] = None
+    local: t.Optional[ObservedEndpoint] = None
+    package: str = ""
+    listeners: t.Tuple[Listener, ...] = ()
+    untrusted: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+    certificates: t.Tuple[ObservedCertificate, ...] = ()
+    clock: float = 0.0
+    backup: t.Optional[ObservedBackup] = None
+    firewall: t.Optional[ObservedFirewall] = None
+    other_backups: t.Tuple[ObservedBackup, ...] = ()
+    policy: t.Optional[ObservedPolicy] = None
+    fence: t.Optional[ObservedFence] = None
+    unsafe_paths: t.Tuple[UnsafePath, ...] = ()
+    wal_neighbours: t.Tuple[str, ...] = ()
+
+    @property
+    def unused(self) -> bool:
+        """Whether only a package has started etcd here, and no client has written to it."""
+        ours = self.files.environment is not None or self.files.bootstrap is not None or self.files.previous
+        return self.data.unused and not self.data.held and not ours
+
+    @property
+    def running(self) -> t.Mapping[str, str]:
+        """The environment of the process; empty if there is none."""
+        return self.process.environment if self.process is not None else {}
+
+    @property
+    def environment(self) -> t.Optional[t.Mapping[str, str]]:
+        """What the server runs with, or would be started with; ``None`` if there is neither."""
+        return self.process.environment if self.process is not None else self.files.environment
+
+    @property
+    def db_size(self) -> int:
+        """The size of the database file in bytes; 0 without data."""
+        status = self.local.status if self.local is not None else None
+        return status.db_size if status is not None else self.data.size
+
+    @property
+    def version(self) -> t.Optional[Version]:
+        """See :func:`version_of`."""
+        return version_of(self.local, self.process, self.files, self.releases)
+
+
+def version_of(
+    local: t.Optional[ObservedEndpoint],
+    process: t.Optional[ObservedProcess],
+    files: ObservedFiles,
+    releases: t.Iterable[ObservedRelease],
+) -> t.Optional[Version]:
+    """The running version, or the one that would start; ``None`` if unknown."""
+    if local is not None and local.versions is not None:
+        return Version.parse_or_none(local.versions.server)
+    current = process.release if process is not None else files.release or ""
+    for release in releases:
+        if release.path == current and release.version:
+            return Version.parse_or_none(release.version)
+    return Version.parse_or_none(current.rstrip("/").rpartition("/")[2])
+
+
+# --- desired -----------------------------------------------------------------------------------------------
+
+
+@dataclasses.dataclass(frozen=True)
+class ValidationError:
+    """A problem of the variables. ``subject`` is a variable or host."""
+
+    subject: str
+    problem: str
+    remedy: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.subject}: {self.problem}" + (f" {self.remedy}" if self.remedy else "")
+
+
+@dataclasses.dataclass(frozen=True)
+class Change:
+    """A setting that differs; ``None`` if it is not set. Secrets are hidden."""
+
+    key: str
+    before: t.Optional[str]
+    after: t.Optional[str]
+
+    def __str__(self) -> str:
+        return f"{self.key}: {'(none)' if self.before is None else self.before} → " + (
+            "(none)" if self.after is None else self.after
+        )
+
+
+@dataclasses.dataclass(frozen=True)
+class Desired:
+    """The desired state of a member and its server, validated.
+
+    ``environment`` is the environment of a formed member, including the re-bootstrap guard. ``release`` is the target
+    of the release link. ``unit`` is the text of the unit, or the Procfile entry. ``discovery`` is the protocol of the
+    registry if ``bootstrap`` is ``discovery``, and ``registry`` is whether its address is known. ``first_start`` are
+    variables that only a first start reads. ``user`` is the system user of a systemd unit, else empty.
+    ``managed_release``: the role installs the release. ``stands_by``: the member stays a learner.
+    ``fence_record`` is ``None`` if the run leaves fencing as it is.
+    """
+
+    host: str
+    name: str
+    peer_urls: t.Tuple[str, ...]
+    client_urls: t.Tuple[str, ...]
+    version: str
+    release: str
+    environment: t.Dict[str, str]
+    unit: str
+    data_dir: str
+    config_dir: str
+    service: str
+    deployment: str = "systemd"
+    bootstrap: str = "static"
+    enabled: bool = True
+    user: str = ""
+    discovery: str = ""
+    registry: bool = True
+    managed_release: bool = True
+    stands_by: bool = False
+    fence_record: t.Optional[FenceRecord] = None
+    first_start: t.Dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+# --- serialisation ------------------------------------------------------------------------------------------------
+
+Words = t.TypeVar("Words")
+
+_UNIONS = (t.Union, getattr(types, "UnionType", t.Union))  # X | None has a type of its own since Python 3.10
+
+
+def hides(text: str) -> bool:
+    """Whether Ansible has masked a password in this text."""
+    return "********" in text or "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER" in text
+
+
+def fill(kind: t.Type[Words], values: t.Mapping[str, t.Any], **others: t.Any) -> Words:
+    """An instance of a dataclass: its fields are ``others``, and those ``values`` with their names that are set."""
+    known = {field.name: values.get(field.name) for field in dataclasses.fields(kind)}  # type: ignore[arg-type]
+    plain = {name: tuple(value) if isinstance(value, list) else value for name, value in known.items()}
+    return kind(**{**{name: value for name, value in plain.items() if value is not None}, **others})
+
+
+def encode(words: t.Any) -> t.Dict[str, t.Any]:
+    """Convert a dataclass instance to plain data, with lists for tuples as in JSON."""
+    plain: t.Dict[str, t.Any] = _plain(dataclasses.asdict(words))
+    return plain
+
+
+def _plain(value: t.Any) -> t.Any:
+    if isinstance(value, dict):
+        return {key: _plain(item) for key, item in value.items()}
+    return [_plain(item) for item in value] if isinstance(value, (list, tuple)) else value
+
+
+def decode(kind: t.Type[Words], data: t.Mapping[str, t.Any]) -> Words:
+    """Convert plain data, as from ``encode`` or JSON, to an instance of ``kind``. Unknown keys are ignored.
+
+    :raises KeyError: a field without a default is missing.
+    """
+    hints = _hints(t.cast("t.Hashable", kind))
+    values = {}
+    for field in dataclasses.fields(kind):  # type: ignore[arg-type]
+        if field.name in data:
+            values[field.name] = _decode_value(hints[field.name], data[field.name])
+        elif field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING:
+            raise KeyError(f"{kind.__name__} needs {field.name}")
+    return kind(**values)
+
+
+@functools.lru_cache(maxsize=None)
+def _hints(kind: t.Hashable) -> t.Dict[str, t.Any]:
+    return t.get_type_hints(kind)
+
+
+def _decode_value(hint: t.Any, value: t.Any) -> t.Any:
+    if hint is t.Any:
+        return value
+    origin, arguments = t.get_origin(hint), t.get_args(hint)
+    if origin in _UNIONS:
+        return None if value is None else _decode_value(arguments[0], value)
+    if origin is tuple:
+        return tuple(_decode_value(arguments[0], item) for item in value)
+    if origin is dict:
+        return {str(key): _decode_value(arguments[1], item) for key, item in value.items()}
+    if dataclasses.is_dataclass(hint):
+        return decode(t.cast("type[t.Any]", hint), value)
+    return hint(value)

@@ -1,0 +1,110 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Environment files in the syntax of systemd and of container engines. Pure.
+
+The program that archives logs on hosts imports this.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+import unicodedata
+
+from ..errors import InvalidInput
+
+# The kernel's limit for `KEY=value` with its terminating zero byte: 32 pages.
+LARGEST = 128 * 1024
+
+_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*\Z")
+# Needs no quotes for systemd, docker, podman and shells.
+_PLAIN = re.compile(r"[A-Za-z0-9%+,./:=@_\[\]-]*\Z")
+_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
+_SPECIAL = re.compile(r'([\\"$`])')
+
+# A backslash escapes any character and joins lines; between double quotes only some. It also continues a comment.
+_PART = re.compile(r"""'([^']*)'?|"((?:\\[\s\S]|[^"\\])*)"?""")
+_ESCAPED = re.compile(r'\\(?:\n|(["\\`$]))')
+_ESCAPED_BARE = re.compile(r"\\(?:[\n\r]|([\s\S]?))")
+_LINE_OF_SYSTEMD = re.compile(
+    r"[ \t\n\r]*(?:[#;](?:\\[\s\S]|[^\\\n\r])*\\?|(?P<key>[^ \t\n\r#;][^=\n\r]*)(?:(?P<equals>=)"
+    r"""(?P<quoted>(?:[ \t]*(?:'[^']*(?:'|\Z)|"(?:\\[\s\S]|[^"\\])*(?:"|\\?\Z)))*)[ \t]*"""
+    r"(?P<bare>(?:(?:\\[\s\S]|[^\\\n\r])*(?:\\[\s\S]?|[^\\\n\r \t]))?)[ \t]*)?)(?:[\n\r]|\Z)"
+)
+
+
+def render_quoted(environment: t.Mapping[str, str]) -> str:
+    """Render a file for systemd's ``EnvironmentFile=`` and for shells, sorted by key.
+
+    :raises InvalidInput: a key or value cannot be represented.
+    """
+    return "".join(f"{key}={_quoted(value)}\n" for key, value in _checked(environment))
+
+
+def render_raw(environment: t.Mapping[str, str]) -> str:
+    """Render a file for ``--env-file`` of container engines, which has no quoting.
+
+    :raises InvalidInput: a key or value cannot be represented.
+    """
+    return "".join(f"{key}={value}\n" for key, value in _checked(environment))
+
+
+def unprintable(value: str) -> bool:
+    """Whether it contains control characters or lone surrogates, which environment files cannot represent."""
+    return any(unicodedata.category(character) in ("Cc", "Cs") for character in value)
+
+
+def too_large(key: str, value: str) -> bool:
+    """Whether the kernel would refuse to execute a program with this variable."""
+    return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > LARGEST
+
+
+def parse(text: str) -> dict[str, str]:
+    """Parse an environment file as systemd does, with quotes, escapes, comments and continued lines.
+
+    Like systemd, ignores lines without ``=`` or a valid name, and values with control characters other than tab and
+    newline. The last of several values counts. Use ``parse_raw`` for the output of ``render_raw``.
+    """
+    return {key: value for key, value in _assignments(text) if _NAME.match(key) and not _CONTROL.search(value)}
+
+
+def parse_raw(text: str) -> dict[str, str]:
+    """Parse a file for ``--env-file`` as container engines do."""
+    pairs = (line.partition("=") for line in text.split("\n"))
+    return {key: value for key, equals, value in pairs if equals and _NAME.match(key) and not _CONTROL.search(value)}
+
+
+def _quoted(value: str) -> str:
+    if _PLAIN.match(value):
+        return value
+    return '"' + _SPECIAL.sub(r"\\\1", value) + '"'
+
+
+def _checked(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
+    for key, value in sorted(environment.items()):
+        if not _NAME.match(key):
+            raise InvalidInput(
+                f"{key!r} is not a valid name of an environment variable.",
+                remedy="Use letters, digits and _, and no digit first.",
+            )
+        if unprintable(value):
+            raise InvalidInput(f"The value of {key} contains control characters.", remedy="Remove them.")
+        if too_large(key, value):
+            raise InvalidInput(f"The value of {key} is longer than the kernel allows (128 KiB).", remedy="Shorten it.")
+        yield key, value
+
+
+def _assignments(text: str) -> t.Iterator[tuple[str, str]]:
+    """All assignments as systemd 252 reads them (``src/basic/env-file.c``): any number of quoted parts, then possibly
+    an unquoted one, in which quotes have no meaning.
+    """
+    for line in _LINE_OF_SYSTEMD.finditer(text):
+        if line["equals"]:
+            value = "".join(single or _joined(_ESCAPED, double) for single, double in _PART.findall(line["quoted"]))
+            yield line["key"].rstrip(" \t"), value + _joined(_ESCAPED_BARE, line["bare"])
+
+
+def _joined(escaped: t.Pattern[str], text: str) -> str:
+    return escaped.sub(lambda match: match[1] or "", text)

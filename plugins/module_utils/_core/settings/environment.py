@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The environment variables of a server: file syntax, secrets and differences. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..model import Change
+from .envfile import parse, parse_raw, render_quoted, render_raw
+
+# Variables whose values are never displayed.
+SECRETS = frozenset({"ETCD_DISCOVERY_PASSWORD"})
+
+# Prefixes of the variables that only a first start reads. ETCD_INITIAL_ELECTION_TICK_ADVANCE is not one of them.
+BOOTSTRAP = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCD_DISCOVERY")
+
+# Variables of the machine that etcd reads and the collection does not manage.
+NO_SETTINGS = ("ETCD_UNSUPPORTED_ARCH",)
+
+# Prefix of the variables with digests of files, see ``startup_files``.
+FILE_DIGEST = "QUORUM_DIGEST_"
+
+
+class Dialect(t.NamedTuple):
+    """A syntax of environment files."""
+
+    render: t.Callable[[t.Mapping[str, str]], str]
+    parse: t.Callable[[str], dict[str, str]]
+
+
+QUOTED = Dialect(render_quoted, parse)
+RAW = Dialect(render_raw, parse_raw)
+
+
+class _Hidden(str):
+    """A secret that is displayed and serialized as ``***``, but only equals the same secret."""
+
+    secret: str
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _Hidden) and self.secret == other.secret
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    __hash__ = str.__hash__
+
+
+def redact(environment: t.Mapping[str, str]) -> dict[str, str]:
+    """Hide the secrets. Within this process, hidden values can still be compared."""
+    return {key: _hide(value) if key in SECRETS and value else value for key, value in environment.items()}
+
+
+def _hide(value: str) -> _Hidden:
+    if isinstance(value, _Hidden):
+        return value
+    hidden = _Hidden("***")
+    hidden.secret = value
+    return hidden
+
+
+def changes(
+    before: t.Mapping[str, str], after: t.Mapping[str, str], *, ignore: tuple[str, ...] = BOOTSTRAP
+) -> tuple[Change, ...]:
+    """Return the differences between two environments, sorted, with secrets hidden.
+
+    Ignores variables with the prefixes ``ignore``, and digests of files that only one environment has.
+    """
+    before, after = redact(before), redact(after)
+    keys = [
+        key
+        for key in sorted({*before, *after})
+        if before.get(key) != after.get(key)
+        and not key.startswith(ignore)
+        and key not in NO_SETTINGS
+        and (not key.startswith(FILE_DIGEST) or (key in before and key in after))
+    ]
+    return tuple(Change(key, before.get(key), after.get(key)) for key in keys)

@@ -1,0 +1,68 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The shell script ``etcdctl`` of an instance, and its environment file for shells. Pure.
+
+The script connects to the instance's server without any option. etcdctl exits if a setting is given as an option and as
+a variable, even an empty variable, and a container's variables cannot be unset. So the script converts the connection
+options to variables.
+"""
+
+from __future__ import annotations
+
+import shlex
+import typing as t
+
+from .envfile import render_quoted
+
+_OPTIONS = ("endpoints", "cacert", "cert", "key", "user", "password")
+# The members' addresses are prepended to the shell's own value.
+_NO_PROXY = "${NO_PROXY:-${no_proxy-}}"
+
+
+class Command(t.NamedTuple):
+    """``link`` is where the command is on the PATH. ``program`` runs etcdctl; it may do so in a ``container``."""
+
+    link: str
+    program: tuple[str, ...]
+    container: str = ""
+
+
+def render_environment(environment: t.Mapping[str, str]) -> str:
+    """Render the variables as lines for a shell to source."""
+    lines = render_quoted(environment).split("\n")[:-1]
+    return "".join(
+        f"export {line}" + (f'",{_NO_PROXY}"' if line.startswith("NO_PROXY=") else "") + "\n" for line in lines
+    )
+
+
+def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
+    """Render the command as a shell script. ``environment`` has the variables for etcdctl on the host.
+
+    The caller's own variables take precedence. A container has its variables already.
+    """
+    names = [f"ETCDCTL_{option.upper()}" for option in _OPTIONS]
+    lines = ["#!/bin/sh", "# etcdctl for one instance, written by quorum.etcd. Options and variables take precedence."]
+    if not command.container:
+        lines += [_assignment(name, shlex.quote(value)) for name, value in environment.items()]
+        lines.append(f"export {' '.join(environment)}")
+    lines += ["name=", "for word; do", "    shift", "    case $name:$word in"]
+    for option, name in zip(_OPTIONS, names):
+        lines += [f"        :--{option}) name={name} ;;", f'        :--{option}=*) export {name}="${{word#*=}}" ;;']
+    lines += [
+        '        :--) name=rest; set -- "$@" "$word" ;;',
+        '        :* | rest:*) set -- "$@" "$word" ;;',
+        '        *) export "$name=$word"; name= ;;',
+        "    esac",
+        "done",
+    ]
+    program = " ".join(map(shlex.quote, command.program))
+    if command.container:
+        passed = " ".join(f"${{{name}+--env={name}}}" for name in names)
+        program = f"{program} {passed} {shlex.quote(command.container)} etcdctl"
+    return "\n".join([*lines, f'exec {program} "$@"', ""])
+
+
+def _assignment(name: str, value: str) -> str:
+    return f"{name}={value},{_NO_PROXY}" if name == "NO_PROXY" else f"{name}=${{{name}:-{value}}}"

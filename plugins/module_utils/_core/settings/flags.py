@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Convert etcd's flags to the equivalent environment variables. Pure."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+import typing as t
+
+from ..model import Change, ObservedProcess
+
+_RELATIVE_SOCKET = re.compile(r"\bunixs?://(?!/)")
+# Log outputs that are not files.
+_LOG_STREAMS = ("", "default", "stderr", "stdout", "systemd/journal")
+
+
+def variable_of(flag: str) -> str:
+    """Return the name of the environment variable for a flag."""
+    return "ETCD_" + flag.upper().replace("-", "_")
+
+
+def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
+    """Parse flags such as ``--name=n1``, ``-name n1`` or ``--enable-pprof``, by the names of their variables.
+
+    A flag without a value is ``true``.
+    """
+    variables: dict[str, str] = {}
+    remaining = list(words)
+    while remaining:
+        word = remaining.pop(0)
+        if not word.startswith("-") or not word.strip("-"):
+            continue
+        name, equals, value = word.lstrip("-").partition("=")
+        if not equals:
+            value = remaining.pop(0) if remaining and not remaining[0].startswith("-") else "true"
+        variables[variable_of(name)] = value
+    return variables
+
+
+def text_of(value: t.Any) -> str:
+    """Convert a JSON or YAML value to the string that etcd expects in a variable."""
+    if isinstance(value, list):
+        return ",".join(map(text_of, value))
+    return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)
+
+
+def with_absolute_paths(settings: t.Mapping[str, str], directory: str) -> dict[str, str]:
+    """Resolve the relative paths in the settings of a server that was started in ``directory``."""
+
+    def absolute(name: str, value: str) -> str:
+        if name == "ETCD_LOG_OUTPUTS":
+            return ",".join(
+                item if item in _LOG_STREAMS else posixpath.join(directory, item)
+                for item in value.replace(" ", "").split(",")
+            )
+        if name.startswith("ETCD_LISTEN_"):
+            return _RELATIVE_SOCKET.sub(lambda scheme: f"{scheme.group()}{directory.rstrip('/')}/", value)
+        is_setting = name.startswith("ETCD_") and name != "ETCD_CONFIG_FILE"
+        is_file = is_setting and name.endswith(("_WAL_DIR", "_FILE"))
+        return posixpath.normpath(posixpath.join(directory, value)) if value and is_file else value
+
+    return {name: absolute(name, value) for name, value in settings.items()}
+
+
+def is_proxy(settings: t.Mapping[str, str]) -> bool:
+    """Return whether the settings make etcd a v2 proxy, which exists up to 3.5 and has no data."""
+    return settings.get("ETCD_PROXY") in ("on", "readonly")
+
+
+def flag_changes(process: ObservedProcess) -> tuple[Change, ...]:
+    """Return the change that removes flags from the command line: managed servers only use variables."""
+    return (Change("command line", "with flags", None),) if process.arguments else ()

@@ -1,0 +1,68 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The addresses on which a server listens, and conflicts with other processes. Pure."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+import urllib.parse
+
+from ..address import ip_of, is_loopback, meet
+from ..model import Listener
+
+_PUBLISHED = re.compile(r"--publish=(\S+):(\d+):\d+")
+
+Address = t.Tuple[str, int]
+
+
+def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Address, ...]:
+    """Return the hosts and ports on which the server listens, or which its container publishes."""
+    published = _PUBLISHED.findall(unit)
+    if published:
+        return tuple((host.strip("[]"), int(port)) for host, port in published)
+    addresses = []
+    for name, urls in environment.items():
+        for url in urls.split(",") if name.startswith("ETCD_LISTEN_") else ():
+            parts = urllib.parse.urlsplit(url.strip())
+            if parts.hostname and parts.port:
+                addresses.append((parts.hostname, parts.port))
+    return tuple(addresses)
+
+
+def settings_with(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
+    """Return the settings, such as ``listen-metrics-urls``, that listen on an address or port."""
+    return tuple(
+        name[len("ETCD_") :].lower().replace("_", "-")
+        for name in environment
+        if any(text in (host, str(port)) for host, port in listen_addresses("", {name: environment[name]}))
+    )
+
+
+def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[str]) -> tuple[str, ...]:
+    """Return the addresses that no interface has. ``assigned`` are the host's addresses, empty if unknown."""
+    specific = [
+        str(ip) for ip in (ip_of(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified
+    ]
+    return tuple(dict.fromkeys(ip for ip in specific if assigned and not is_loopback(ip) and ip not in assigned))
+
+
+def port_conflicts(
+    addresses: t.Iterable[Address], listeners: t.Iterable[Listener], *, service: str, proxy: bool = True
+) -> tuple[str, ...]:
+    """Describe each port on which another process listens.
+
+    The service itself does not count, nor its ``proxy`` if the collection has set it up, which stops before the server
+    starts.
+    """
+    own = (f"{service}.service", *([f"{service}-proxy.service"] if proxy else []))
+    others = [listener for listener in listeners if listener.unit not in own]
+    conflicts = {}
+    for host, port in addresses:
+        for other in others:
+            if port == other.port and meet(host, other.address):
+                process = f"process {other.pid} ({', '.join(filter(None, (other.program, other.unit)))})"
+                conflicts[port] = f"port {port} is in use by {process if other.pid else 'another process'}"
+    return tuple(conflicts.values())

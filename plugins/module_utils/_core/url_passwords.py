@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keep the passwords in the URLs of mirrors out of results and logs, and put them back for the download. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .address import password_of
+
+_MASK = "********"
+
+
+def without_password(url: str) -> str:
+    """Return the URL with a mask instead of its password."""
+    password = password_of(url)
+    return url.replace(f":{password}@", f":{_MASK}@", 1) if password else url
+
+
+def with_password(url: str, known_urls: t.Iterable[object]) -> str:
+    """Return a masked URL with the password that one of the known URLs has for the same user and server.
+
+    The paths may differ, because they may contain the version.
+    """
+    if password_of(url) != _MASK:
+        return url
+    known = list(map(str, known_urls))
+    matching = [other for other in known if without_password(other) == url]
+    matching += [other for other in known if _origin(without_password(other)) == _origin(url)]
+    return url.replace(f":{_MASK}@", f":{password_of(matching[0])}@", 1) if matching else url
+
+
+def _origin(masked_url: str) -> tuple[str, str]:
+    scheme_and_user, _mask, rest = masked_url.partition(f":{_MASK}@")
+    return scheme_and_user, rest.partition("/")[0]

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measure whether a starting server gets closer to serving, and detect a server that cannot catch up.
+
+etcd answers no request until it has read its data and caught up with the leader, so both are judged from outside.
+"""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import os
+import re
+import typing as t
+
+from .._core.errors import DataError
+from .._core.model import ObservedData, ObservedEndpoint
+from .._machine.files import list_directory
+from .._machine.progress import io_counters, processor_time, processor_times
+from .wal import frames, last_entry, segments
+from .wal_record import STATE, fields, message, number
+
+# A server reads its data once when it starts, and once more after it has received a snapshot. These allowances are far
+# more than that takes. Work beyond them is a loop.
+_BASE_CPU_SECONDS = 30.0
+_CPU_SECONDS_PER_MEGABYTE = 2.0
+_BASE_DISK_MEGABYTES = 100.0
+_DISK_PASSES = 10.0
+# Time in the run queue counts up to this multiple of the CPU time: on a busy machine, an idle server queues a lot, too.
+_QUEUE_FACTOR = 3.0
+
+_PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
+
+
+class Usage(t.NamedTuple):
+    """The resources that a process has used since it started. Network traffic is left out: it proves no progress."""
+
+    cpu_seconds: float
+    queued_seconds: float
+    disk_bytes: int
+
+
+def usage_of(pid: int) -> Usage:
+    """Read the resource usage of a process. Values that cannot be read are 0."""
+    disk_bytes = 0
+    with contextlib.suppress(OSError):
+        counters = io_counters(pid)
+        disk_bytes = counters["read_bytes"] + counters["write_bytes"]
+    times = processor_times(pid)
+    with contextlib.suppress(OSError):  # the times of threads are missing on kernels without scheduler statistics
+        times = times._replace(ran=processor_time(pid))
+    return Usage(times.ran, times.waited, disk_bytes)
+
+
+def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
+    """Return the work that a server's data can explain, as the sum of CPU seconds and megabytes."""
+    megabytes = (stored_bytes + received_bytes) / 1e6
+    computed = usage.cpu_seconds + min(usage.queued_seconds, _QUEUE_FACTOR * usage.cpu_seconds)
+    return (
+        min(computed, _BASE_CPU_SECONDS + _CPU_SECONDS_PER_MEGABYTE * megabytes)
+        + min(usage.disk_bytes / 1e6, _BASE_DISK_MEGABYTES + _DISK_PASSES * megabytes)
+        + received_bytes / 1e6
+    )
+
+
+def stored_size(data_dir: str, wal_dir: str) -> int:
+    """Return the bytes of the databases and the WAL, without the last WAL file, which is preallocated."""
+    snap = os.path.join(data_dir, "member", "snap")
+    databases = [os.path.join(snap, name) for name in list_directory(snap) if name.endswith("db")]
+    complete = [os.path.join(wal_dir, name) for name in sorted(list_directory(wal_dir)) if name.endswith(".wal")][:-1]
+    return _size_of([*databases, *complete])
+
+
+def received_size(data_dir: str) -> int:
+    """Return the bytes that have arrived of a snapshot from the leader."""
+    snap = os.path.join(data_dir, "member", "snap")
+    return _size_of(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
+
+
+def _size_of(paths: t.Iterable[str]) -> int:
+    size = 0
+    for path in paths:
+        with contextlib.suppress(OSError):  # etcd renames and removes these files
+            size += os.path.getsize(path)
+    return size
+
+
+def failed_to_publish(log: t.Iterable[str]) -> bool:
+    """Return whether a server has finished reading its data, and has then failed to join for several seconds."""
+    return any(map(_PUBLISH_FAILED.search, log))
+
+
+def stuck_term(data: ObservedData) -> int:
+    """Return the raft term that a server has learned from others but stored no entry of, or 0 if there is none.
+
+    Every leader begins its term with an entry. A server that ``failed_to_publish`` has had the time to get that entry,
+    or the beginning of a snapshot. A new member has no entry at all, and nothing that could contradict the leader.
+    """
+    if not data.initialised or received_size(data.path):
+        return 0
+    with contextlib.suppress(DataError, IndexError, OSError):
+        state = fields(message(collections.deque(frames(segments(data.wal_path)[-1], STATE), maxlen=1)[0], 3))
+        term, vote = number(state.get(1)), format(number(state.get(2)), "x")
+        if 0 < last_entry(data.wal_path)[0] < term and vote != data.member_id:
+            return term
+    return 0
+
+
+def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
+    """Return whether healthy members work in the ``term`` that a server is stuck in."""
+    return bool(term) and any(other.healthy and other.status and other.status.raft_term == term for other in others)
+
+
+def rejection_text(term: int, data_dir: str) -> str:
+    """Explain to the user what it means that a server is stuck in the leader's term."""
+    return (
+        f"it hears the leader of term {term}, but stores none of its entries. Either the leader cannot send a snapshot "
+        "to its peer port, or its WAL contradicts the leader's because another member went back to an older state of "
+        f"its disk. In that case THE CLUSTER HAS LOST ACKNOWLEDGED WRITES, and {data_dir} may have their only copy"
+    )

@@ -1,0 +1,462 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Observe etcd's data directory, and move it aside."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import errno
+import fcntl
+import json
+import os
+import re
+import struct
+import time
+import typing as t
+
+from .._core.errors import DataError
+from .._core.model import ObservedData
+from .._machine.files import changing, names_in, remove_whole, sync, write_whole
+from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
+from .._machine.service_user import refuse_foreign_link
+from .bolt import Database
+from .fence_record import read_record
+from .restore_note import RESTORED, restored
+from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
+from .wal_record import Fields, fields, message, number
+from .wal_tail import FORMER_API, is_whole_raft_snapshot
+
+# --- The members of a cluster as the data of one of them has them ---
+#
+# A raft snapshot contains etcd 2's store as JSON, up to 3.7 with all members. Later changes are in the log.
+
+_ADD, _REMOVE = 0, 1
+_RAFT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap\Z")
+Node = t.Dict[str, t.Any]
+
+
+def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
+    """Raft index and path of the newest raft snapshot that etcd would load, 0 and an empty path if there is none.
+
+    A server that was killed while it took one may have left a file that is incomplete, or that the log does not record.
+    """
+    directory = os.path.join(path, "member", "snap")
+    for name in reversed(names_in(directory)):
+        match = _RAFT.match(name)
+        if match:
+            term, index = (int(part, 16) for part in match.groups())
+            snapshot = os.path.join(directory, name)
+            if (term, index) in loadable_snapshots(wal, index) and is_whole_raft_snapshot(read_pinned(snapshot)):
+                return index, snapshot
+    return 0, ""
+
+
+def store_of(snapshot: str) -> Node:
+    """The root of etcd 2's store in a raft snapshot.
+
+    :raises DataError: it is not a valid snapshot.
+    """
+    content = read_pinned(snapshot)
+    try:
+        inner = fields(t.cast("bytes", fields(content)[2]))
+        root: Node = json.loads(t.cast("bytes", inner.get(1, b"{}")))["Root"]
+    except (KeyError, TypeError, ValueError) as error:
+        raise DataError(f"{snapshot} is not a valid snapshot.") from error
+    return root
+
+
+def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
+    """The peer URLs of all members by ID, from a snapshot (empty if there is none) and the log after its index."""
+    members: dict[str, tuple[str, ...]] = {}
+    if snapshot:
+        with contextlib.suppress(AttributeError, DataError, KeyError, TypeError, ValueError):
+            members.update(_stored(store_of(snapshot)))
+    for _index, kind, member_id, context in _changes(wal, begin):
+        if kind == _REMOVE:
+            members.pop(member_id, None)
+            continue
+        with contextlib.suppress(ValueError):
+            urls = json.loads(context).get("peerURLs")
+            members.update({member_id: tuple(urls)} if urls else {})  # a promotion has none
+    return members
+
+
+def forgotten_promotion(path: str, wal: str, begin: int) -> int:
+    """The raft index of the last promotion after ``begin`` that the database in ``path`` does not have, 0 if none.
+
+    etcd 3.5.1 to 3.5.19 did not write it there. 3.6 reads the members from the database, and corrects them only by a
+    raft snapshot.
+    """
+    promotions = {
+        member_id: index
+        for index, kind, member_id, context in _changes(wal, begin)
+        if kind == _ADD and b'"isPromote":true' in context.replace(b" ", b"")
+    }
+    if not promotions:
+        return 0
+    try:
+        learners = {one for one, member in members_in(path).items() if member.get("isLearner")}
+    except (DataError, IndexError, ValueError, struct.error):  # a server is writing to it
+        learners = set(promotions)
+    return max((index for member_id, index in promotions.items() if member_id in learners), default=0)
+
+
+def members_in(path: str) -> dict[str, dict[str, t.Any]]:
+    """The members in a database by ID, as etcd describes them. ``path`` is that of the data."""
+    database_path = os.path.join(path, "member", "snap", "db")
+    with changing(database_path, "read", DataError):
+        os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
+    with contextlib.closing(Database(database_path)) as database:
+        return {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
+
+
+def known_members(path: str) -> dict[str, str]:
+    """The members that a cluster has, or had before it was restored, by name, with a peer URL of each."""
+    members = dict(read_record(path).members)
+    with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # there is none, or it changes
+        members.update(
+            {member["name"]: member["peerURLs"][0] for member in members_in(path).values() if "name" in member}
+        )
+    return members
+
+
+def _stored(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
+    for name, node in root["Children"]["0"]["Children"]["members"]["Children"].items():
+        attributes = json.loads(node["Children"]["raftAttributes"]["Value"])
+        yield name.lstrip("0"), tuple(attributes["peerURLs"])
+
+
+def _changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
+    """Raft index, kind, member and context of each change of the membership after an index."""
+    for entry in map(fields, entries(segments_after(wal, begin))):
+        index = number(entry.get(3))
+        if number(entry.get(1)) and index > begin:
+            change = fields(message(entry, 4))
+            yield index, number(change.get(2)), format(number(change.get(3)), "x"), message(change, 4) or b"{}"
+
+
+# --- Find in a server's log that its data is damaged or outdated ---
+
+# What etcd 3.4 to 3.7, raft and bbolt report before they exit. Another member has what is missing.
+_TEXTS = (
+    # raft: the log ends before entries that the member has acknowledged, as after a machine went back to a snapshot
+    r"(?:tocommit|applied)\(\d+\) is out of range \[",
+    r"state\.commit \d+ is out of range \[",
+    r"entry \d+ conflict with committed entry",
+    # the log, and the database of a snapshot that it names
+    r"walp?b?: (?:crc mismatch|file not found|snapshot not found|snapshot mismatch|conflicting metadata found)",
+    r"wal: (?:slice bounds out of range|file sequence numbers)",
+    r"max entry size limit exceeded",
+    r"failed to find database snapshot file",
+    r"snap: snapshot file doesn't exist",
+    # the database
+    r"invalid database|invalid freelist page|page \d+ already freed|failed to get all reachable pages",
+    r"[Pp]age expected to be: \d+, but self identifies as",
+    r"unexpected \w+ address 0x",
+    r"failed to unmarshal mvccpb\.KeyValue",
+    r"put'? with (?:an )?unexpected smaller revision",
+    # what the setting initial-corrupt-check finds
+    r"found data inconsistency with peers",
+)
+_DAMAGE = re.compile("|".join(_TEXTS))
+
+
+def damage(lines: t.Iterable[str]) -> str:
+    """The last report of damaged or outdated data; empty if there is none."""
+    matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
+    return matches[-1].group() if matches else ""
+
+
+# --- Observe etcd's data directory, and move it aside ---
+
+_ASIDE = ".aside-"
+_BESIDE = "restored"
+_STAMP = "%Y%m%dT%H%M%SZ"
+# The member ID that results from etcd's defaults for peer URL and token: http://localhost:2380 and etcd-cluster.
+_UNCONFIGURED = "8e9e05c52164694d"
+
+
+def observe(
+    path: str, *, wal_path: str | None = None, last_index: bool = False, v2_requests: bool = False
+) -> ObservedData:
+    """Observe the data in ``path``, with the WAL in ``wal_path`` or by default in ``member/wal``.
+
+    ``last_index`` reads the end of the log and the members, ``v2_requests`` the newest snapshot and the log after it.
+    Unreadable data counts as ``initialised`` and has a ``problem``, as it must not be treated as empty.
+    """
+    wal = wal_path or os.path.join(path, "member", "wal")
+    try:
+        state = _state(path, wal)
+    except OSError as error:
+        return ObservedData(path=path, wal_path=wal, state="initialised", problem=_unreadable(error))
+    if state != "initialised":
+        return ObservedData(path=path, wal_path=wal, state=state)
+    noted = restored(path)
+    former_ids = noted.former_ids or _former_ids(path, noted.time)
+    data = ObservedData(path, wal, state, restored=noted.time, former_ids=former_ids, former_end=tuple(noted.end))
+    try:
+        member_id, cluster_id = identity(wal)
+        data = dataclasses.replace(data, member_id=member_id, cluster_id=cluster_id)
+        snapshot, snapshot_path = newest_snapshot(path, wal)
+        data = dataclasses.replace(data, snapshot_index=snapshot or None)
+        if last_index:
+            term, index = last_entry(wal)
+            data = dataclasses.replace(data, last_term=term, last_index=index)
+            data = dataclasses.replace(data, peer_urls=peer_urls(snapshot_path, wal, snapshot))
+        unused = member_id == _UNCONFIGURED and not snapshot and not _has_requests(wal)
+        data = dataclasses.replace(data, unused=unused)
+        if v2_requests:
+            data = _with_v2_requests(data, snapshot_path, snapshot)
+            data = dataclasses.replace(data, promotion_index=forgotten_promotion(path, wal, snapshot))
+    except DataError as error:
+        return dataclasses.replace(data, problem=str(error))
+    except OSError as error:
+        return dataclasses.replace(data, problem=_unreadable(error))
+    return data
+
+
+def is_held(path: str) -> bool:
+    """Whether a process has the data open. etcd locks its database."""
+    try:
+        with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
+            fcntl.flock(database, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False
+
+
+def move_aside(path: str, *, now: float) -> str | None:
+    """Rename a directory to ``PATH.aside-YYYYmmddTHHMMSSZ``. Returns the new path, or ``None`` if there was no data.
+
+    The content of a mount point or symbolic link moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, to stay on the
+    same disk. ``observe`` ignores that directory.
+
+    :raises DataError: it cannot be moved. Nothing is ever deleted.
+    """
+    stamp = time.strftime(_STAMP, time.gmtime(now))
+    path = path.rstrip("/") or "/"
+    with changing(path, "moved aside", DataError):
+        if not os.path.lexists(path) or (os.path.isdir(path) and not _content(path)):
+            return None
+        refuse_foreign_link(path)
+        parent_path, name = os.path.split(path)
+        if not os.path.islink(path) and not os.path.ismount(path):
+            target = _unused(f"{path}{_ASIDE}{stamp}")
+            try:
+                with pinned_directory(parent_path) as parent:
+                    os.rename(os.path.join(parent, name), os.path.join(parent, os.path.basename(target)))
+            except OSError as error:
+                if error.errno not in {errno.EBUSY, errno.EXDEV}:
+                    raise
+            else:
+                return target
+        target = _unused(os.path.join(path, f"{_ASIDE}{stamp}"))
+        with pinned_directory(path) as directory:
+            names = _content(directory)
+            os.mkdir(os.path.join(directory, os.path.basename(target)), 0o700)
+        _move_entries(names, path, target)
+    return target
+
+
+def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
+    with pinned_directory(source_path) as source, pinned_directory(target_path) as target:
+        for name in names:
+            os.rename(os.path.join(source, name), os.path.join(target, name))
+
+
+def beside(path: str) -> str:
+    """Where new data for a directory is prepared: on the same disk, so that it can be moved in at once."""
+    path = path.rstrip("/") or "/"
+    if os.path.islink(path) or os.path.ismount(path):
+        return os.path.join(path, f"{_ASIDE}{_BESIDE}")
+    return f"{path}{_ASIDE}{_BESIDE}"
+
+
+def is_prepared(path: str) -> bool:
+    """Whether this is data that is not in its place yet, see ``beside``."""
+    return path.endswith(f"{_ASIDE}{_BESIDE}")
+
+
+def move_in(path: str) -> None:
+    """Move the data that was prepared beside a directory into its place, which must be free.
+
+    :raises DataError: it cannot be moved.
+    """
+    prepared = beside(path)
+    parent_path, name = os.path.split(path.rstrip("/"))
+    with changing(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
+        if os.path.dirname(prepared) != path.rstrip("/"):
+            os.rename(os.path.join(parent, os.path.basename(prepared)), os.path.join(parent, name))
+        else:
+            _move_entries(names_in(prepared), prepared, path)
+            with pinned_directory(path) as directory:
+                os.rmdir(os.path.join(directory, os.path.basename(prepared)))
+        sync(parent)
+
+
+def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None:
+    """Note when this data was restored: after an interrupted restore, it is preferred to the former data of others.
+
+    With the IDs that the cluster had before, it still knows its backups. ``more`` are further fields of ``Restored``.
+    """
+    text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
+    with pinned_directory(path) as directory:
+        write_whole(os.path.join(directory, RESTORED), text, 0o600)
+
+
+def _former_ids(path: str, restored_at: int) -> tuple[str, ...]:
+    """The IDs of a cluster that a released version has restored, from the data that was moved aside for that."""
+    since = time.strftime(_STAMP, time.gmtime(restored_at))
+    for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
+        directory, beginning = os.path.split(prefix)
+        stamped = [name for name in names_in(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
+        for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
+            with contextlib.suppress(DataError, OSError):
+                at, ids, *_rest = restored(former)
+                return (identity(os.path.join(former, "member", "wal"))[1], *(ids or _former_ids(path, at)))
+    return ()
+
+
+def _state(path: str, wal: str) -> str:
+    # etcd uses the same criterion.
+    if any(name.endswith(".wal") for name in names_in(wal)):
+        return "initialised"
+    try:
+        os.lstat(path)
+    except (FileNotFoundError, NotADirectoryError):
+        return "absent"
+    if not os.path.isdir(path):
+        return "incomplete"
+    return "incomplete" if _content(path) else "empty"
+
+
+def _content(path: str) -> list[str]:
+    return [name for name in names_in(path) if name != "lost+found" and not name.startswith(_ASIDE)]
+
+
+def delete(path: str) -> None:
+    """Delete a directory with its content. Of a mount point or symbolic link, only the content is deleted, without data
+    that was moved aside earlier.
+
+    :raises DataError: it cannot be deleted.
+    """
+    path = path.rstrip("/") or "/"
+    if not os.path.lexists(path):
+        return
+    with changing(path, "deleted", DataError):
+        refuse_foreign_link(path)
+        keeps_directory = os.path.islink(path) or os.path.ismount(path)
+        if keeps_directory and not os.path.isdir(path):
+            return
+        with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:
+            for name in _content(directory) if keeps_directory else [os.path.basename(path)]:
+                remove_whole(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
+
+
+def _unused(path: str) -> str:
+    number, candidate = 1, path
+    while os.path.lexists(candidate):
+        number += 1
+        candidate = f"{path}-{number}"
+    return candidate
+
+
+def _unreadable(error: OSError) -> str:
+    return f"{error.filename} cannot be read: {error.strerror}."
+
+
+# --- requests of etcd 2's API ---
+#
+# Up to 3.5, members publish themselves and the cluster's version by requests of that API, which the log contains
+# unchanged: their first fields are ID, method and path. 3.6 rejects all others (v2ToV3Request), and 3.7 cannot parse
+# any (applyEntryNormal). Both read the log after the newest snapshot.
+
+_V2_READS = frozenset({b"GET", b"QGET", b"SYNC"})
+_V2_METHODS = _V2_READS | {b"PUT", b"POST", b"DELETE"}
+_V2_ITS_OWN = re.compile(rb"/0/members/[0-9a-fA-F]{1,16}/attributes|/0/version\Z")
+# etcd does not count hidden keys, such as those of a discovery registry (/1/_etcd/registry).
+_HIDDEN = "_"
+_V2_HIDDEN = re.compile(rb"/1/_")
+# Fields of an InternalRaftRequest that etcd writes by itself: ID, request of etcd 2's API, alarm (even reading alarms
+# writes an entry), header, and information about versions and members.
+_ITS_OWN_FIELDS = frozenset({1, 2, 10, 100, 1300, 1301, 1302})
+_V2_ITS_TREE, _V2_AUTH_TREE = "0", "2"
+
+
+def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> ObservedData:
+    """Add what there is of etcd 2's API in a snapshot, and in the log after its index."""
+    last, reads, writes = 0, False, False
+    for index, request in _v2_entries(data.wal_path, begin):
+        last = index
+        key = message(request, 3)
+        if request[2] in _V2_READS or _V2_HIDDEN.match(key):
+            reads = True
+        elif request[2] != b"PUT" or not _V2_ITS_OWN.match(key):
+            writes = True
+    has_keys = bool(snapshot) and _has_v2_keys(snapshot)
+    return dataclasses.replace(data, v2_index=last, v2_reads=reads, v2_writes=writes, v2_keys=has_keys)
+
+
+def _has_requests(wal: str) -> bool:
+    """Whether a client has ever written: the log contains more than a new cluster writes by itself."""
+    changes = 0
+    for entry in map(fields, entries(segments(wal))):
+        if number(entry.get(1)):
+            changes += 1  # of the membership; the first one adds the member itself
+        elif not _is_its_own(fields(message(entry, 4))):
+            return True
+    return changes > 1
+
+
+def _is_its_own(request: Fields) -> bool:
+    """Whether etcd writes such requests by itself, to publish a member or the cluster's version.
+
+    Also true for reads, as health checks of 3.4 are logged.
+    """
+    inner = message(request, 2)
+    if inner in _V2_READS:
+        return True
+    if inner in _V2_METHODS:
+        return inner == b"PUT" and _V2_ITS_OWN.match(message(request, 3)) is not None
+    if inner and not _is_its_own(fields(inner)):
+        return False
+    return not request.keys() - _ITS_OWN_FIELDS
+
+
+def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
+    """Requests of etcd 2's API after an index, both plain ones and those wrapped in a request of etcd 3's."""
+    for entry in map(fields, filter(FORMER_API.search, entries(segments_after(wal, begin)))):
+        index = number(entry.get(3))
+        if index > begin and not number(entry.get(1)):
+            request = fields(message(entry, 4))
+            if request.get(2) not in _V2_METHODS:
+                request = fields(message(request, 2))
+            if request.get(2) in _V2_METHODS:
+                yield index, request
+
+
+def _has_v2_keys(path: str) -> bool:
+    """Whether a snapshot contains keys of etcd 2's API, by the same rules as etcd's ``IsMetaStoreOnly``.
+
+    :raises DataError: it is not a valid snapshot.
+    """
+    root = store_of(path)
+    try:
+        for name, tree in _v2_children(root).items():
+            keys = _v2_children(tree)
+            if name == _V2_AUTH_TREE:
+                keys = {key: node for key, node in keys.items() if _v2_children(node)}
+            if name != _V2_ITS_TREE and keys:
+                return True
+    except AttributeError as error:
+        raise DataError(f"{path} is not a valid snapshot.") from error
+    return False
+
+
+def _v2_children(node: dict[str, t.Any]) -> dict[str, dict[str, t.Any]]:
+    """The nodes below this one by their names, without hidden ones."""
+    children = node.get("Children") or {}
+    return {name: child for name, child in children.items() if not name.startswith(_HIDDEN)}

@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Keep track of the members that a cluster had before it was restored, which fencing has to ask.
+
+A restore notes these members in the data of the restored members. Runs copy the record to members that join later, and
+drop the members that the user names in ``etcd_remove_members``. The file ``DATA/fencing.json`` has the result, and
+takes precedence over the note of the restore.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import re
+
+from .._core.lineage import CLUSTER_ID
+from .._core.model import FenceRecord, decode, encode
+from .._machine.files import write_whole
+from .._machine.owner_files import read_file
+from .._machine.pinned_paths import pinned_directory
+from .restore_note import restored
+
+FILE_NAME = "fencing.json"
+_MAX_FILE_BYTES = 1 << 20
+PEER_URL = re.compile(r"https?://(?:[\w.-]+|\[[0-9a-fA-F:.]+\]):\d{1,5}/?", re.ASCII)
+
+
+def read_record(data_dir: str) -> FenceRecord:
+    """Read the record of a member. The service user can write both files, so invalid entries are dropped."""
+    note = restored(data_dir)
+    record = FenceRecord(dict(note.members), note.former_ids)
+    with contextlib.suppress(OSError, ValueError, TypeError, AttributeError, RecursionError):
+        record = decode(FenceRecord, json.loads(read_file(os.path.join(data_dir, FILE_NAME), _MAX_FILE_BYTES)))
+    return FenceRecord(
+        {name: url for name, url in sorted(record.members.items()) if PEER_URL.fullmatch(url)},
+        tuple(sorted(set(filter(CLUSTER_ID.fullmatch, record.former_ids)))),
+    )
+
+
+def write_record(data_dir: str, record: FenceRecord) -> None:
+    """Replace the record of a member.
+
+    :raises OSError: the file cannot be written.
+    """
+    with pinned_directory(data_dir) as directory:
+        write_whole(os.path.join(directory, FILE_NAME), json.dumps(encode(record)), 0o644)

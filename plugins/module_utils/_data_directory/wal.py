@@ -1,0 +1,206 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read etcd's write-ahead log, and complete a copy of it.
+
+A log (``member/wal/SEQUENCE-INDEX.wal``) is a sequence of records, see ``wal_record``. Files are preallocated, so they
+end with zeros. Every file begins with a checksum record and a metadata record, which has the IDs of member and cluster.
+"""
+
+from __future__ import annotations
+
+import array
+import bisect
+import os
+import re
+import struct
+import typing as t
+
+from .._core.errors import DataError
+from .._machine.files import names_in
+from .._machine.pinned_paths import open_pinned
+from .wal_record import (
+    CHECKSUM,
+    ENTRY,
+    METADATA,
+    SNAPSHOT,
+    STATE,
+    Fields,
+    crc32c,
+    encoded,
+    fields,
+    frame,
+    long_crc32c,
+    message,
+    number,
+    sizes_of,
+)
+
+_HEAD = 512  # bytes of a record to read: all fields except an entry's data
+_UNSYNCED = 16 << 20  # bytes at the end of a log that may not have reached the disk when the machine stopped
+
+_BLOCK = 1 << 20
+_LENGTH = struct.Struct("<Q")
+_TYPE = 9  # where a frame has the type of its record, which begins with it
+
+
+def segments(wal: str) -> list[str]:
+    """The files of the log in order; none if there is no log."""
+    return [os.path.join(wal, name) for name in names_in(wal) if name.endswith(".wal")]
+
+
+def segments_after(wal: str, index: int) -> list[str]:
+    """The files with the entries after an index. Each file has its first index in its name."""
+    all_segments = segments(wal)
+    starts = [re.search(r"-([0-9a-f]{16})\.wal\Z", name) for name in all_segments]
+    first = [position for position, start in enumerate(starts) if start and int(start.group(1), 16) <= index + 1]
+    return all_segments[first[-1] if first else 0 :]
+
+
+def identity(wal: str) -> tuple[str, str]:
+    """Member and cluster ID from the first file, whose checksum is verified."""
+    log_segments = segments(wal)
+    for segment in log_segments:
+        if os.path.getsize(segment) == 0:
+            raise DataError(f"{segment} is empty, so etcd would not start.")
+    records = frames(log_segments[0])
+    checksum, metadata = next(records, {}), next(records, {})
+    if checksum.get(1, 0) != CHECKSUM or metadata.get(1, 0) != METADATA:
+        raise DataError(f"{log_segments[0]} is not a write-ahead log.")
+    data = message(metadata, 3)
+    if not data or crc32c(data, number(checksum.get(2))) != number(metadata.get(2)):
+        raise DataError(f"{log_segments[0]} is corrupt: the checksum of its metadata does not match.")
+    ids = fields(data)
+    return format(number(ids.get(1)), "x"), format(number(ids.get(2)), "x")
+
+
+def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
+    """Term and raft index at the end of the log. It is that of the last entry, which replaces earlier ones from there
+    on, or of a newer snapshot.
+
+    Only reads the newest file that has an entry. ``end`` is that of the last file, if its rest is not valid.
+    """
+    marks: list[tuple[int, int]] = []
+    for segment in reversed(segments(wal)):
+        for record in _backwards(segment, end):
+            if record.get(1) in (ENTRY, SNAPSHOT):
+                mark = fields(message(record, 3))
+                marks.append((number(mark.get(2)), number(mark.get(3 if record[1] == ENTRY else 1))))
+                if record[1] == ENTRY:
+                    return max(reversed(marks), key=lambda mark: mark[1])
+        end = None
+    return max([(0, 0), *reversed(marks)], key=lambda mark: mark[1])
+
+
+def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
+    """Term and index of the raft snapshots from an index on that etcd would load, if their files are whole.
+
+    The log records them, and their index was committed.
+    """
+    after = segments_after(wal, index)
+    states = (record for segment in reversed(after) for record in _backwards(segment) if record.get(1) == STATE)
+    committed = number(fields(message(next(states, {}), 3)).get(3))
+    marks = (fields(message(record, 3)) for segment in after for record in frames(segment, SNAPSHOT))
+    recorded = {(number(mark.get(2)), number(mark.get(1))) for mark in marks}
+    return {(term, at) for term, at in recorded if at <= committed}
+
+
+def complete(wal: str) -> int:
+    """Mark all entries of a copied log as committed, and append one without content. Returns the index before it.
+
+    A member without the others does not know whether its last entries were committed. If they were acknowledged, they
+    must count. If not, etcd allows that they do.
+
+    :raises DataError: the log has no entries that could be read.
+    """
+    path = segments(wal)[-1]
+    end, checksum, state = _end_of(path)
+    term, index = last_entry(wal, end)
+    if not state and not index:
+        raise DataError(f"{path} has no entries.")
+    empty = encoded({1: 0, 2: term, 3: index + 1})
+    data = encoded({1: number(state.get(1)), 2: number(state.get(2)), 3: max(index + 1, number(state.get(3)))})
+    with open(path, "r+b", opener=open_pinned) as stream:
+        stream.seek(end)
+        stream.write(frame(ENTRY, empty, checksum) + frame(STATE, data, crc32c(empty, checksum)))
+        stream.write(bytes(8))  # they mark the end
+    return index
+
+
+def _end_of(path: str) -> tuple[int, int, Fields]:
+    """Where the valid part of a file ends, its checksum there, and the newest raft state.
+
+    Only the last part of the file can be incomplete, so only that is verified.
+    """
+    starts = _starts(path)
+    end, checksum, state = 0, 0, t.cast("Fields", {})
+    with open(path, "rb", opener=open_pinned) as stream:
+        written = _read_record(stream, starts[-1], _HEAD)[1] if starts else 0
+        verified = bisect.bisect_right(starts, written - _UNSYNCED)
+        for start in reversed(starts[:verified]):
+            record, record_end = _read_record(stream, start, _HEAD)
+            if not end:
+                end, checksum = record_end, number(record.get(2))
+            if record.get(1) == STATE:
+                state = fields(message(record, 3))
+                break
+        for start in starts[verified:]:
+            record, record_end = _read_record(stream, start)
+            data = message(record, 3)
+            if record.get(1) != CHECKSUM and long_crc32c(data, checksum) != number(record.get(2)):
+                break
+            if record.get(1) == STATE:
+                state = fields(data)
+            end, checksum = record_end, number(record.get(2))
+    return end, checksum, state
+
+
+def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
+    """The records of one file, or those of a type, without an incomplete last one. Long ones are cut off."""
+    with open(path, "rb", opener=open_pinned) as stream:
+        for start in _starts(path, kind):
+            yield _read_record(stream, start, _HEAD)[0]
+
+
+def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
+    """The entries in these files of a log, each as a protobuf message. Long ones are cut off."""
+    return (message(record, 3) for path in files for record in frames(path, ENTRY))
+
+
+def _backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
+    """``frames`` before ``end``, the last one first."""
+    starts = _starts(path)
+    with open(path, "rb", opener=open_pinned) as stream:
+        for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
+            yield _read_record(stream, start, _HEAD)[0]
+
+
+def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tuple[Fields, int]:
+    """The record whose frame starts there, from its first ``most`` bytes, and where it ends."""
+    stream.seek(start)
+    size, padding = sizes_of(int.from_bytes(stream.read(8), "little"))
+    return fields(stream.read(size if most is None else min(size, most))), start + 8 + size + padding
+
+
+def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
+    """Where each frame starts, or those of a type. A file may have a million, so this only looks at their heads."""
+    starts = array.array("Q")
+    with open(path, "rb", opener=open_pinned) as stream:
+        whole = os.fstat(stream.fileno()).st_size
+        at = begin = 0
+        block = b""
+        while at + _TYPE < whole:
+            if at + _TYPE >= begin + len(block):
+                stream.seek(at)
+                begin, block = at, stream.read(_BLOCK)
+                if len(block) <= _TYPE:
+                    break  # shortened meanwhile
+            size, padding = sizes_of(_LENGTH.unpack_from(block, at - begin)[0])
+            end = at + 8 + size + padding
+            if not size or end > whole:
+                break
+            if not kind or block[at - begin + _TYPE] == kind:
+                starts.append(at)
+            at = end
+    return starts

@@ -1,0 +1,273 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The container engines docker and podman, through their command lines.
+
+Managed containers have the label ``quorum.etcd.service`` with the name of their unit. Containers without it are
+ignored, whatever their name. Image IDs always include ``sha256:``.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import typing as t
+
+from .._core.errors import ServiceError
+from .._core.image_name import ImageName
+from .._core.model import RunCommand
+from .._core.settings.container_mappings import labels_of
+from .._machine.trust import privilege_drop_for
+
+ENGINES = ("docker", "podman")
+LABEL = "quorum.etcd.service"
+GRACE = 30  # seconds for etcd to stop before it is killed
+LIMIT = 30.0  # seconds for a call of the engine
+
+_RUN = re.compile(r"(?:^|[\s/;'\"])(docker|podman)\s+run\s")
+_ON_ARM = "ETCD_UNSUPPORTED_ARCH=arm64"  # without it, etcd 3.4 does not even report its version on arm64
+_TIMED_OUT = (124, -9)  # exit codes of timeout(1) after SIGTERM and SIGKILL
+
+
+class Container(t.NamedTuple):
+    """A managed container. ``pid`` is that of its main process, 0 if it is not running; ``image`` is the image's ID."""
+
+    pid: int
+    image: str
+
+
+class Image(t.NamedTuple):
+    """An image with its ID and all its names, including those with a digest."""
+
+    id: str
+    names: tuple[str, ...]
+
+
+def engine_of(unit: str | None, run: RunCommand) -> Engine | None:
+    """The engine with which a unit or command line runs a container; ``None`` if it runs none."""
+    match = _RUN.search(unit or "")
+    return Engine(match.group(1), run) if match else None
+
+
+class Engine:
+    """One engine. If it is missing or returns an error, methods return an empty value.
+
+    All raise ``ServiceError`` if a call times out.
+    """
+
+    def __init__(self, name: str, run: RunCommand) -> None:
+        self.name = name
+        self._run = run
+
+    @property
+    def present(self) -> bool:
+        """Whether it is installed."""
+        return shutil.which(self.name) is not None
+
+    def container(self, service: str) -> Container | None:
+        """The managed container of a unit."""
+        row = '{{.State.Pid}}\t{{.Image}}\t{{index .Config.Labels "' + LABEL + '"}}'
+        code, out, _problem = self.call("inspect", "--type=container", f"--format={row}", service)
+        words = out.strip().split("\t")
+        if code or len(words) != 3 or words[2] != service or not words[0].isdigit():
+            return None
+        return Container(pid=int(words[0]), image=_id(words[1]))
+
+    def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
+        """Describe all running containers but the managed ones; also those that are ``stopped``."""
+        code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
+        found = self.described(*out.split()) if code == 0 and out.strip() else []
+        return [container for container in found if LABEL not in labels_of(container)]
+
+    def described(self, *containers: str) -> list[dict[str, t.Any]]:
+        """What the engine knows about those of these containers that exist, running or not."""
+        _code, out, _problem = self.call("inspect", "--type=container", *containers)
+        return list(json.loads(out.strip() or "[]"))
+
+    def changes_restarts(self) -> bool:
+        """Whether it can change the restart policy of a container, which Podman cannot before 5.1."""
+        return "--restart" in self.call("update", "--help")[1]
+
+    def set_restarts(self, container: str, policy: str) -> None:
+        """Change the restart policy of a container, if the engine can do that.
+
+        :raises ServiceError: this fails.
+        """
+        if self.changes_restarts():
+            self._do("update", f"--restart={policy}", container)
+
+    def start_container(self, container: str) -> None:
+        """:raises ServiceError: it does not start."""
+        self._do("start", container)
+
+    def stop_container(self, container: str) -> None:
+        """:raises ServiceError: it does not stop."""
+        self._do("stop", f"--time={GRACE}", container, timeout=GRACE + 10)
+
+    def _do(self, verb: str, *words: str, timeout: float = LIMIT) -> None:
+        code, out, problem = self.call(verb, *words, timeout=timeout)
+        if code:
+            raise ServiceError(f"`{self.name} {verb} {words[-1]}` failed: {problem.strip() or out.strip()}.")
+
+    def images(self) -> tuple[Image, ...]:
+        """All images with a name."""
+        row = "{{.ID}}\t{{.Repository}}\t{{.Tag}}\t{{.Digest}}"
+        code, out, _problem = self.call("image", "ls", "--no-trunc", "--digests", f"--format={row}")
+        names: dict[str, list[str]] = {}
+        digests: dict[str, list[str]] = {}
+        for words in (line.split("\t") for line in out.splitlines() if code == 0):
+            if len(words) != 4:
+                continue
+            image = _id(words[0])
+            if words[3].startswith("sha256:"):
+                digests.setdefault(image, []).append(words[3])
+            try:
+                name = str(ImageName.parse(f"{words[1]}:{words[2]}"))
+            except ValueError:  # it has no name
+                continue
+            names.setdefault(image, []).append(name)
+        # A digest is valid for all names of the image.
+        return tuple(
+            Image(
+                image,
+                (
+                    *image_names,
+                    *(f"{name}@{digest}" for name in image_names for digest in dict.fromkeys(digests.get(image, ()))),
+                ),
+            )
+            for image, image_names in names.items()
+        )
+
+    def image_id(self, name: str) -> str:
+        """The ID of the image with this name or ID; empty if there is none, or it has another digest than the name."""
+        if re.match(r"sha256:[0-9a-f]{64}\Z", name):
+            return name
+        try:
+            wanted = ImageName.parse(name)
+        except ValueError:
+            return ""
+        image, digests = self._inspect(wanted.tagged)
+        return "" if wanted.digest and wanted.digest not in digests else image
+
+    def fetched(self, name: ImageName) -> str:
+        """The ID of the image that was pulled by this name."""
+        return self._inspect(name.pullable)[0]
+
+    def digests(self, image: str) -> tuple[str, ...]:
+        """The digests of its manifest."""
+        return self._inspect(image)[1]
+
+    def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
+        row = "{{.Id}}{{range .RepoDigests}}\t{{.}}{{end}}"
+        code, out, _problem = self.call("image", "inspect", f"--format={row}", image)
+        identifier, *digests = out.strip().split("\t")
+        if code or not identifier:
+            return "", ()
+        return _id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
+
+    def storage(self) -> str:
+        """The directory that contains its images."""
+        field = {"docker": "{{.DockerRootDir}}", "podman": "{{.Store.GraphRoot}}"}[self.name]
+        code, out, _problem = self.call("info", f"--format={field}")
+        return out.strip() if code == 0 else ""
+
+    def version(self, image: str) -> tuple[str, str]:
+        """The version that the etcd in an image reports; empty if it has none that runs on this machine, with what the
+        engine says then.
+        """
+        code, out, problem = self.call(
+            *("run", "--rm", "--network=none", "--read-only", "--log-driver=none", "--entrypoint=etcd"),
+            *(f"--env={_ON_ARM}", image, "--version"),
+        )
+        return (_told_version(out), "") if code == 0 else ("", problem or out)
+
+    def stop(self, service: str) -> None:
+        """Stop the container of a unit, if it is still running.
+
+        :raises ServiceError: it does not stop, or the engine does not answer.
+        """
+        if self.container(service) is None:
+            return
+        code, out, problem = self.call("stop", f"--time={GRACE}", service, timeout=GRACE + 10)
+        container = self.container(service) if code else None
+        if container is not None and container.pid:
+            raise ServiceError(
+                f"{self.name} did not stop the container {service}: {problem.strip() or out.strip()}.",
+                remedy=f"Check `{self.name} ps` and the log of {self.name}.",
+            )
+
+    def relabels(self) -> bool:
+        """Whether it gives mounted files a label for SELinux. Docker only does if its daemon is configured for that."""
+        if self.name != "docker":
+            return True
+        code, options, _problem = self.call("info", "--format={{.SecurityOptions}}")
+        return code != 0 or "selinux" in options
+
+    def call(self, *words: str, timeout: float = LIMIT) -> tuple[int, str, str]:
+        """Call the engine. Returns exit code (127 if it is not installed), stdout and stderr.
+
+        :raises ServiceError: the call timed out after ``timeout`` seconds and was killed.
+        """
+        if not self.present:
+            return 127, "", f"{self.name} is not installed"
+        limit = ["timeout", "--kill-after=5", f"{timeout:g}"]
+        # A shell returns an exit code if the program cannot be executed, instead of an exception.
+        code, out, problem = self._run([*limit, "/bin/sh", "-c", 'exec "$0" "$@"', self.name, *words])
+        if code in _TIMED_OUT:
+            command = " ".join(word for word in (self.name, *words) if not word.startswith("-"))
+            raise ServiceError(
+                f"`{command}` timed out after {timeout:g} s.",
+                remedy=f"Check the service, locks and storage of {self.name} on this host.",
+            )
+        return code, out, problem
+
+
+class Programs:
+    """The etcd programs of releases, which are directories or images.
+
+    An image is given by its name, or by name, ID and user separated by spaces, as in the files of an instance.
+    """
+
+    def __init__(self, engine: Engine | None, run: RunCommand) -> None:
+        self._engine = engine
+        self._run = run
+
+    def executable(self, release: str) -> str:
+        """The ``executable`` of a process that runs this release; for an image ``IMAGE_ID/etcd``."""
+        image = self._image(release)
+        return os.path.realpath(os.path.join(release, "etcd")) if image is None else f"{image}/etcd"
+
+    def exist(self, release: str) -> bool:
+        """Whether the program or image exists."""
+        image = self._image(release)
+        return os.path.exists(os.path.join(release, "etcd")) if image is None else bool(image)
+
+    def version(self, release: str) -> str:
+        """The version that its etcd reports, empty if it reports none."""
+        image = self._image(release)
+        if image is not None:
+            return self._engine.version(image)[0] if self._engine and image else ""
+        # A shell returns an exit code if the program cannot be executed, instead of an exception.
+        binary = os.path.join(release, "etcd")
+        command = ["/bin/sh", "-c", f'{_ON_ARM} exec "$0" --version', binary]
+        code, out, _problem = self._run([*privilege_drop_for(binary), *command])
+        return _told_version(out) if code == 0 else ""
+
+    def _image(self, release: str) -> str | None:
+        written = re.search(r" (sha256:\S+) ", release)
+        if written is not None:
+            return written.group(1)
+        return self._engine.image_id(release) if self._engine and not release.startswith("/") else None
+
+
+def _told_version(out: str) -> str:
+    match = re.search(r"^etcd Version: (\S+)", out, re.MULTILINE)
+    return match.group(1) if match else ""
+
+
+def _id(text: str) -> str:
+    """Add the algorithm, which podman often omits."""
+    return text if text.startswith("sha256:") else f"sha256:{text}"

@@ -1,0 +1,122 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Install the command ``etcd-away``, which stops a member before something other than Ansible reboots the machine.
+
+    CONFIG/away       a script that starts the host tool for this instance
+    CONFIG/away.json  the options of the instance, 0600
+    /usr/local/sbin/etcd-away[-SERVICE]  a link to the script
+
+The unit of a member runs ``CONFIG/away`` at shutdown, and ``CONFIG/away --fence`` if the cluster has two data centers.
+The path is part of the unit, so changing it would restart every member.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import sys
+import typing as t
+
+from ..._machine.files import read_text, write_whole
+from ..._machine.trust import find_untrusted, reclaim_directory
+from .installer import HostTool, is_stable_interpreter, stable_interpreter_path
+
+COMMAND, OPTIONS = "away", "away.json"
+LINK = "/usr/local/sbin/etcd-away"
+
+# A shell script, because fapolicyd denies Python scripts outside the directories that it trusts. To Python, the shell
+# commands are a string: the etcd-away of an instance from before the host tool runs this file with Python.
+_SCRIPT = """\
+#!/bin/sh
+# Managed by quorum.etcd. Starts the host tool for this instance.
+''':'
+python={python}
+if [ "$1" = --fence ]; then
+  shift
+  exec "$python" -I -B -X utf8 {tool} fence {config_dir} "$@"
+fi
+exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" "$@"
+'''
+__import__("os").execv("/bin/sh", ["sh", *__import__("sys").argv])
+"""
+_INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
+
+
+class AwayCommand:
+    """The command of one instance, with the host tool that it starts."""
+
+    def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
+        self.link = os.path.join(os.path.dirname(LINK), name_of(service))
+        self.path = os.path.join(config_dir, COMMAND)
+        self._config_dir = config_dir
+        self._options_path = os.path.join(config_dir, OPTIONS)
+        self._options = options
+        self._tool = tool
+
+    def _render(self, python: str) -> str:
+        paths = {"python": python, "config_dir": self._config_dir, "tool": self._tool.path}
+        return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
+
+    def missing(self) -> bool:
+        """Return whether a part of the command is missing, outdated, or open to changes by another user."""
+        if not self._tool.is_requested:
+            return False
+        try:
+            if find_untrusted(self.path) or find_untrusted(self._options_path):
+                return True
+            options = read_options(self._config_dir)
+            script = read_text(self.path)
+            python = "".join(shlex.split("".join(_INTERPRETER.findall(script))))
+            is_current = (
+                script == self._render(python)
+                and os.access(self.path, os.X_OK)
+                and is_stable_interpreter(python)
+                and {**options, **self._options} == options  # an observation does not know all options
+                and os.path.lexists(self.link)
+                and self._tool.is_current()
+            )
+        except PermissionError:
+            return False
+        except (OSError, ValueError):
+            return True
+        return not is_current
+
+    def write(self) -> None:
+        """Install the tool, then replace the script atomically, so that units find a working command at any time.
+
+        :raises Refused: a directory belongs to a user other than root and the service user.
+        :raises OSError: a file cannot be written.
+        """
+        service_user = self._options.get("owner", "")
+        reclaim_directory(self._config_dir, service_user)
+        self._tool.install(service_user)
+        write_whole(self._options_path, json.dumps(self._options), 0o600)
+        write_whole(self.path, self._render(stable_interpreter_path(sys.executable)), 0o755)
+        if not os.path.lexists(self.link):
+            os.makedirs(os.path.dirname(self.link), exist_ok=True)
+            os.symlink(self.path, self.link)
+
+    @property
+    def files(self) -> list[str]:
+        """The files of this instance's command, without another program's file that has the name of the link."""
+        is_own = os.path.islink(self.link) and os.readlink(self.link) == self.path
+        return [*([self.link] if is_own else []), self.path, self._options_path]
+
+
+def name_of(service: str) -> str:
+    """Return the name under which the command of an instance is on the PATH."""
+    return os.path.basename(LINK) + ("" if service == "etcd" else f"-{service}")
+
+
+def read_options(config_dir: str) -> dict[str, t.Any]:
+    """Read the options of an instance, which have the names of those of the module ``server``.
+
+    :raises OSError: the file cannot be read.
+    :raises ValueError: the file is not valid JSON.
+    """
+    with open(os.path.join(config_dir, OPTIONS), encoding="utf-8") as stream:
+        return dict(json.load(stream))

@@ -1,0 +1,330 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A server as an entry of a Procfile, for users without root."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+import signal
+import typing as t
+
+from .._core.duration import time_of
+from .._core.errors import InvalidInput, ServiceError
+from .._core.model import ObservedService, RunCommand
+from .._machine import process as _process
+from .._machine.files import held, read_text, remove_file
+from .._machine.waiting import look_until
+from .service import Service, write_text
+
+_GRACE = 10.0
+_TAIL = 256 * 1024
+
+
+class ProcfileService(Service):
+    """The entry ``ENTRY: COMMAND`` of ``DIRECTORY/Procfile``, run as ``RUNNER start ENTRY`` without root.
+
+    The runner is detached, logs to ``log/ENTRY.log`` and has its PID in ``run/ENTRY.pid``, which is written before the
+    runner is executed, so that a killed run leaves no unknown process. The entry must ``exec`` etcd, which is then a
+    descendant of the runner. A process from the PID file only counts if it is alive, works in the directory and has the
+    expected arguments. An etcd whose runner has exited is recognized by its arguments, or by ``PROCFILE_ENTRY`` in its
+    environment.
+    """
+
+    _MARK = "PROCFILE_ENTRY"
+
+    def __init__(
+        self, directory: str, entry: str, run: RunCommand, runner: str = "honcho", *, root: str = "/proc"
+    ) -> None:
+        if not re.match(r"[A-Za-z0-9_-]+\Z", entry):
+            raise InvalidInput(
+                f"{entry!r} is not a valid name for a Procfile entry.", remedy="Use only letters, digits, - and _."
+            )
+        self.name = entry
+        self.path = os.path.join(directory, "Procfile")
+        self.log_path = os.path.join(directory, "log", f"{entry}.log")
+        self.pid_path = os.path.join(directory, "run", f"{entry}.pid")
+        self._directory = directory
+        self._run = run
+        self._runner = runner
+        self._root = root
+
+    def observed(self) -> ObservedService:
+        """``enabled`` equals ``exists``, as a Procfile has no such state."""
+        runner, server = self._find()
+        exists = self.unit() is not None
+        return ObservedService(
+            name=self.name,
+            exists=exists,
+            enabled=exists,
+            state="active" if runner or server else "inactive",
+            main_pid=server,
+        )
+
+    def unit(self) -> str | None:
+        """The whole line, including ``ENTRY:``, without its newline."""
+        return next(filter(self._is_ours, read_text(self.path).splitlines()), None)
+
+    def write_unit(self, unit: str | None) -> bool:
+        """Keeps other entries unchanged, byte for byte, even with concurrent runs.
+
+        :raises InvalidInput: ``unit`` is not a single line that begins with ``ENTRY:``.
+        :raises ServiceError: the Procfile cannot be read or written; it is unchanged.
+        """
+        if unit is not None:
+            unit = unit.rstrip("\n")
+            if "\n" in unit or not self._is_ours(unit):
+                raise InvalidInput(
+                    f"The Procfile entry of {self.name} is not a single line that begins with `{self.name}:`.",
+                    remedy=f"Use `{self.name}: COMMAND`.",
+                )
+        if unit is None and not self._lines():
+            return False
+        with self._locked("Procfile"):
+            before = self._lines()
+            after = []
+            missing = unit
+            for line in before:
+                if not self._is_ours(line):
+                    after.append(line)
+                elif missing is not None:
+                    after.append(line if line.splitlines() == [missing] else f"{missing}\n")
+                    missing = None
+            if missing is not None:
+                if after and not after[-1].endswith("\n"):
+                    after[-1] += "\n"
+                after.append(f"{missing}\n")
+            if after == before:
+                return False
+            write_text(self.path, "".join(after))
+        return True
+
+    def _lines(self) -> list[str]:
+        """The Procfile's lines with their newlines, preserving all bytes; empty if there is no Procfile.
+
+        :raises ServiceError: it cannot be read, so other entries would be lost.
+        """
+        try:
+            with open(self.path, encoding="utf-8", errors="surrogateescape", newline="") as stream:
+                return stream.read().splitlines(keepends=True)
+        except FileNotFoundError:
+            return []
+        except OSError as error:
+            raise ServiceError(
+                f"{self.path} cannot be read: {error.strerror}.", remedy="Run as its owner, or make it readable."
+            ) from error
+
+    def enable(self) -> bool:
+        return False
+
+    def disable(self) -> bool:
+        return False
+
+    def start(self) -> None:
+        if self.unit() is None:
+            raise ServiceError(f"{self.path} has no entry {self.name}.", remedy="Write the entry first.")
+        runner = shutil.which(self._runner)
+        if runner is None:
+            raise ServiceError(
+                f"{self._runner!r}, which should run {self.path}, is not installed.",
+                remedy="Install honcho (`pip install honcho`), or set another runner or its absolute path.",
+            )
+        with self._locked(self.name):
+            if any(self._find()):
+                return
+            os.makedirs(os.path.dirname(self.log_path), exist_ok=True)
+            remove_file(self.pid_path)
+            # The inner shell becomes the runner, so that $$ is the runner's PID.
+            inner = 'echo $$ >"$0.new" && mv "$0.new" "$0" && exec "$@"'
+            outer = 'log=$1; shift; : >>"$log" || exit; setsid "$@" </dev/null >>"$log" 2>&1 & :'
+            code, _out, problem = self._run(
+                ["/bin/sh", "-c", outer, "sh", os.path.abspath(self.log_path), *self._clean_environment(),
+                 "/bin/sh", "-c", inner, os.path.abspath(self.pid_path), os.path.abspath(runner), "start", self.name],
+                cwd=self._directory,
+            )  # fmt: skip
+            if code:
+                raise ServiceError(
+                    f"`{self._runner} start {self.name}` failed in {self._directory}: {problem.strip()}.",
+                    remedy="Check that this user may write there.",
+                )
+            self._wait_for_pid_file()
+
+    def restart(self) -> None:
+        self.stop()
+        self.start()
+
+    def stop(self) -> None:
+        """Send SIGTERM to etcd, after which its runner exits, and after 10 s SIGKILL to both.
+
+        The runner gets no SIGTERM: it may pass it on, and a second one makes etcd exit without a clean shutdown.
+
+        :raises ServiceError: a single runner runs the whole Procfile, and would stop all other members.
+        """
+        for _attempt in range(3):  # a runner that was just starting may have gone on to start etcd
+            runner, server = self._find()
+            if not runner and not server:
+                break
+            whole = self._whole_runner(server)
+            if whole:
+                raise ServiceError(
+                    f"{self.name} runs under process {whole}, which runs all entries of {self.path} and would stop "
+                    "them all.",
+                    remedy=f"Stop that process (kill -INT {whole}) and run again: each entry then gets its own runner.",
+                )
+            self._end(self._family(runner, server), first=server or runner)
+        with contextlib.suppress(OSError):
+            os.unlink(self.pid_path)
+
+    def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
+        """Uses the time that etcd writes in each line; a line without one belongs to the previous line."""
+        try:
+            if os.stat(self.log_path).st_mtime < since:
+                return ()
+            with open(self.log_path, "rb") as stream:
+                stream.seek(max(0, os.fstat(stream.fileno()).st_size - _TAIL))
+                text = stream.read().decode(errors="replace")
+        except OSError:
+            return ()
+        kept = []
+        recent = False
+        for line in text.splitlines():
+            stamp = time_of(line, "ts")
+            recent = recent if stamp is None else stamp >= since
+            if recent and line.strip():
+                kept.append(re.sub(r"^[^|{\"]{1,80}\| {0,2}", "", line).rstrip())
+        return tuple(kept[-lines:])
+
+    # -- finding the processes
+
+    def _find(self) -> tuple[int, int]:
+        """The PIDs of the runner and of etcd, 0 if it is not running."""
+        runner = self._noted_pid()
+        if not self._is_runner(runner):
+            runner = 0
+        if runner:
+            for pid in _process.below(runner, root=self._root):
+                if self._runs(pid) and _process.is_etcd(pid, root=self._root):
+                    return runner, pid
+        return runner, self._orphan()
+
+    def _orphan(self) -> int:
+        """The PID of this entry's etcd without its runner."""
+        program = (self.unit() or "").split()[-1:]
+        for pid in _process.every(root=self._root):
+            if not _process.is_etcd(pid, root=self._root) or not self._works_here(pid) or not self._runs(pid):
+                continue
+            mark = _process.environment(pid, root=self._root).get(self._MARK)
+            called = list(_process.arguments(pid, root=self._root)[:1])
+            if mark == self.name or (mark is None and called and called == program):
+                return pid
+        return 0
+
+    def _family(self, runner: int, server: int) -> dict[int, int]:
+        """All processes to end with their start: the runner, what it forked, etcd; also what a killed runner left."""
+        pids = {runner, server} - {0}
+        if runner:
+            pids.update(_process.below(runner, root=self._root))
+        pids.update(pid for pid in self._above(server) if self._is_runner(pid))
+        statuses = {pid: _process.stat(pid, root=self._root) for pid in pids}
+        return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
+
+    def _above(self, pid: int) -> list[int]:
+        """The ancestors of a process but the first of all."""
+        return [above for above in _process.above(pid, root=self._root) if above > 1] if pid else []
+
+    def _whole_runner(self, server: int) -> int:
+        """The outermost process above ``server`` that runs the whole Procfile, or 0."""
+        runner = 0
+        for pid in self._above(server):
+            words = " ".join(_process.arguments(pid, root=self._root)).split()
+            if self._works_here(pid) and words[-1:] == ["start"]:
+                runner = pid
+        return runner
+
+    def _is_runner(self, pid: int) -> bool:
+        if not pid or not self._runs(pid) or not self._works_here(pid):
+            return False
+        words = " ".join(_process.arguments(pid, root=self._root)).split()  # node writes it as one
+        return ["start", self.name] in (words[i : i + 2] for i in range(len(words)))
+
+    def _runs(self, pid: int) -> bool:
+        status = _process.stat(pid, root=self._root)
+        return status is not None and status.alive
+
+    def _works_here(self, pid: int) -> bool:
+        return _process.directory(pid, root=self._root) == os.path.realpath(self._directory)
+
+    def _noted_pid(self) -> int:
+        text = read_text(self.pid_path).strip()
+        return int(text) if re.match(r"\d{1,9}\Z", text) else 0
+
+    # -- doing
+
+    def _clean_environment(self) -> list[str]:
+        """A command's beginning: our mark, no ``ETCD_*`` of the caller, output as it comes."""
+        inherited = sorted(name for name in os.environ if name.startswith(("ETCD_", "QUORUM_")))
+        unset = [word for name in inherited for word in ("-u", name)]
+        return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
+
+    def _wait_for_pid_file(self) -> None:
+        if not look_until(lambda: os.path.exists(self.pid_path), bool, _GRACE, 0.005):
+            raise ServiceError(
+                f"`{self._runner} start {self.name}` did not start in {self._directory}.",
+                remedy=f"Check {self.log_path}.",
+            )
+
+    def _end(self, family: t.Mapping[int, int], *, first: int) -> None:
+        self._signal([first], family, signal.SIGTERM)
+        if self._has_ended(family):
+            return
+        self._signal(list(family), family, signal.SIGKILL)
+        if not self._has_ended(family):
+            raise ServiceError(
+                f"{self.name} in {self._directory} does not exit, even after SIGKILL: process {first}.",
+                remedy="Check whether its disk hangs.",
+            )
+
+    def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
+        for pid in pids:
+            if pid not in family or not self._is_still(pid, family[pid]):
+                continue
+            try:
+                os.kill(pid, number)
+            except ProcessLookupError:
+                pass
+            except PermissionError as error:
+                raise ServiceError(
+                    f"Process {pid}, which runs {self.name} in {self._directory}, belongs to another user.",
+                    remedy="Run as the user that started it, or as root.",
+                ) from error
+
+    def _has_ended(self, family: t.Mapping[int, int]) -> bool:
+        """Whether all of these processes end in time."""
+        return look_until(
+            lambda: not any(self._is_still(pid, ticks) for pid, ticks in family.items()), bool, _GRACE, 0.02
+        )
+
+    def _is_still(self, pid: int, ticks: int) -> bool:
+        status = _process.stat(pid, root=self._root)
+        return status is not None and status.alive and status.ticks == ticks
+
+    def _is_ours(self, line: str) -> bool:
+        return line.startswith(f"{self.name}:")
+
+    @contextlib.contextmanager
+    def _locked(self, what: str) -> t.Iterator[None]:
+        """Lock ``what`` against other runs on this machine."""
+        directory = os.path.dirname(self.pid_path)
+        try:
+            os.makedirs(directory, exist_ok=True)
+            with held(os.path.join(directory, f"{what}.lock")):
+                yield
+        except OSError as error:
+            raise ServiceError(
+                f"{self._directory} cannot be written: {error.strerror}: {error.filename}.",
+                remedy="Choose a directory in which this user may write.",
+            ) from error

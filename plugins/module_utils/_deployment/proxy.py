@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run an etcd proxy as a systemd service.
+
+A proxy has no data and does not affect the quorum. It is restarted if its unit or the certificates that it loads
+(``LoadCredential=``) have changed.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import shlex
+
+from .._core.address import host_of, is_loopback, meet, unreachable
+from .._core.errors import InvalidInput
+from .._core.settings.flags import parse_flags
+from .._machine.files import read_bytes
+from . import stateless as _stateless
+
+
+def run(
+    world: _stateless.World,
+    unit: str,
+    listen: tuple[str, int],
+    *,
+    timeout: float,
+) -> _stateless.Outcome:
+    """Run the proxy with this unit, enable it at boot, and wait until it accepts connections at ``listen``.
+
+    :raises InvalidInput: the unit is not valid, a file that it loads cannot be read, the proxy would connect to itself,
+        or it would advertise an unreachable address.
+    :raises ServerFailed: the proxy does not start.
+    :raises ServiceError: systemd fails.
+    """
+    _check_addresses(unit, listen)
+    return _stateless.run(world, unit, _credentials(world, unit), listen, timeout=timeout)
+
+
+def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
+    """:raises InvalidInput: see :func:`run`."""
+    flags = parse_flags(_command(unit))
+    host, port = listen
+    for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
+        if endpoint.endswith(f":{port}") and meet(host_of(endpoint), host):
+            raise InvalidInput(
+                f"{endpoint} is the proxy itself, which listens at {_stateless.shown(listen)}.",
+                remedy="Remove it from proxy_endpoints, or set proxy_port.",
+            )
+    advertised = flags.get("ETCD_ADVERTISE_CLIENT_URL", "")
+    problem = unreachable(host_of(advertised), alone=is_loopback(host)) if advertised else ""
+    if problem:
+        raise InvalidInput(
+            f"The proxy would advertise {advertised} to its clients: {problem}",
+            remedy="Set proxy_advertise_url to a URL that clients can reach.",
+        )
+
+
+def _command(unit: str) -> list[str]:
+    """The words of the command that the unit starts, which may be on several lines.
+
+    :raises InvalidInput: a quote is not closed.
+    """
+    command = re.search(r"(?m)^ExecStart=(.*)$", unit.replace("\\\n", " "))
+    try:
+        return shlex.split(command.group(1)) if command is not None else []
+    except ValueError as error:
+        raise InvalidInput(f"ExecStart in the unit is not valid: {error}.", remedy="Correct it.") from error
+
+
+def _credentials(world: _stateless.World, unit: str) -> bytes:
+    """Digests of the files that the unit loads. In check mode, missing files are ignored."""
+    digests = b""
+    for word in re.findall(r"(?m)^LoadCredential=[^:\n]+:(.+)$", unit):
+        path = word.replace("%%", "%")
+        try:
+            digests += hashlib.sha256(read_bytes(path)).digest()
+        except OSError as error:
+            if not world.dry:
+                raise InvalidInput(
+                    f"{world.service.name} cannot load {path}: {error.strerror or error}.",
+                    remedy="Create a file there that this user can read.",
+                ) from error
+    return digests

@@ -1,0 +1,172 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Unpack, pack and verify the archives of releases, in directories that appear complete or not at all."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import gzip
+import hashlib
+import os
+import re
+import shutil
+import tarfile
+import tempfile
+import typing as t
+import zlib
+
+from ..._core.errors import ReleaseError
+from ..._machine.files import existing_directory, held, sync
+
+# --- Directories that appear complete or not at all, also if a run is killed ---
+
+FOR_ALL = 0o755
+
+
+def lock_path(dest: str) -> str:
+    """The lock file: several members on one machine may install the same release at the same time."""
+    return os.path.join(os.path.dirname(dest), f".{os.path.basename(dest)}.lock")
+
+
+def scratch_directory(dest: str) -> tempfile.TemporaryDirectory[str]:
+    """A temporary directory on the same file system as ``dest``."""
+    return tempfile.TemporaryDirectory(prefix=f".{os.path.basename(dest)}.", suffix=".tmp", dir=os.path.dirname(dest))
+
+
+def stale_directories(dest: str) -> list[str]:
+    """Temporary directories of interrupted runs. Only valid with the lock, as its holder has one, too."""
+    name = re.compile(rf"\.{re.escape(os.path.basename(dest))}\.[a-z0-9_]{{8}}\.tmp\Z")
+    with os.scandir(os.path.dirname(dest)) as entries:
+        return [entry.path for entry in entries if name.match(entry.name) and entry.is_dir(follow_symlinks=False)]
+
+
+def remove_all(paths: t.Iterable[str]) -> None:
+    for path in paths:
+        shutil.rmtree(path, ignore_errors=True)
+
+
+def remove_stale(dest: str) -> None:
+    """Remove temporary directories of interrupted runs, unless another run is active or permission is missing."""
+    with contextlib.suppress(OSError):
+        if stale_directories(dest):
+            with held(lock_path(dest), limit=0):
+                remove_all(stale_directories(dest))
+
+
+def publish(staged: str, dest: str, previous: str) -> None:
+    """Move the complete directory into place. Processes of a replaced release keep their deleted files open."""
+    for name in os.listdir(staged):
+        sync(os.path.join(staged, name))
+    sync(staged)
+    if os.path.lexists(dest):
+        os.rename(dest, previous)
+    try:
+        os.rename(staged, dest)
+    except OSError:
+        if os.path.lexists(previous):
+            os.rename(previous, dest)
+        raise
+    sync(os.path.dirname(dest))
+
+
+# --- The disk space that an installation needs ---
+
+_MB = 10**6
+_FULL = re.compile(r"no space left on device|disk quota exceeded", re.IGNORECASE)
+
+
+class DiskSpace(t.NamedTuple):
+    """The free space of a directory's file system, and the most that an installation needs there, in bytes."""
+
+    path: str
+    free: int
+    needed: int
+
+    def __str__(self) -> str:
+        return f"{self.path} has {self.free // _MB} MB free, and up to {self.needed // _MB} MB are needed"
+
+
+def disk_space(path: str, *, needed: int) -> DiskSpace:
+    """The space in the file system of ``path``, which need not exist yet."""
+    path = existing_directory(path)
+    return DiskSpace(path, shutil.disk_usage(path).free, needed)
+
+
+def is_full(problem: str) -> bool:
+    """Whether an error message means that a file system is full."""
+    return _FULL.search(problem) is not None
+
+
+# --- Unpack, pack and verify the archives of releases ---
+
+SHA256 = re.compile(r"[0-9a-f]{64}\Z")
+_PROGRAM_LIMIT = 1 << 29
+_CHUNK = 1 << 20
+_UNPACK_FAULTS = (tarfile.TarError, EOFError, zlib.error, OSError, ValueError)
+
+
+def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[str, str]:
+    """Extract the files ``TOP/NAME`` of a ``.tar.gz`` into the new directory ``into``. Returns their paths by name.
+
+    Ignores all other members, and the paths, links, owners and modes in the archive.
+
+    :raises ReleaseError: the archive is corrupt, or a file is missing, duplicate, not a regular file or too large.
+    """
+    os.mkdir(into, 0o700)
+    members = {f"{top}/{name}": name for name in names}
+    programs: dict[str, str] = {}
+    label = os.path.basename(archive)
+    try:
+        with tarfile.open(archive, "r:gz") as tar:
+            for member in tar:
+                name = members.get(member.name[2:] if member.name.startswith("./") else member.name)
+                if name is None:
+                    continue
+                if not member.isreg() or name in programs or not 0 < member.size <= _PROGRAM_LIMIT:
+                    raise ReleaseError(
+                        f"{label} is not a release: its {name} is not a regular file, or its size is not plausible"
+                    )
+                path = os.path.join(into, name)
+                with t.cast("t.IO[bytes]", tar.extractfile(member)) as source, open(path, "xb") as out:
+                    shutil.copyfileobj(source, out, _CHUNK)
+                if os.path.getsize(path) != member.size:
+                    raise ReleaseError(f"{label} is corrupt: its {name} is truncated")
+                programs[name] = path
+    except _UNPACK_FAULTS as error:
+        raise ReleaseError(f"{label} cannot be unpacked: {error}") from error
+    missing = [name for name in names if name not in programs]
+    if missing:
+        raise ReleaseError(f"{label} is not a release: it has no {top}/{missing[0]}")
+    return programs
+
+
+def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
+    """Create an archive like upstream's. The same programs always result in the same bytes."""
+    with open(archive, "wb") as raw, gzip.GzipFile("", "wb", 6, raw, mtime=0) as packed, tarfile.open(
+        fileobj=packed, mode="w", format=tarfile.GNU_FORMAT
+    ) as tar:
+        for name in sorted(files):
+            member = tarfile.TarInfo(f"{top}/{name}")
+            member.size = os.path.getsize(files[name])
+            member.mode = FOR_ALL
+            member.uname = member.gname = "root"
+            with open(files[name], "rb") as file:
+                tar.addfile(member, file)
+
+
+def verify(archive: str, checksum: str) -> None:
+    """:raises ReleaseError: the archive's sha256 does not match."""
+    got = sha256_of(archive)
+    if got != checksum:
+        raise ReleaseError(f"{os.path.basename(archive)} has the sha256 {got}, expected {checksum}")
+
+
+def sha256_of(path: str) -> str:
+    digest = hashlib.sha256()
+    with open(path, "rb") as file:
+        for data in iter(functools.partial(file.read, _CHUNK), b""):
+            digest.update(data)
+    return digest.hexdigest()

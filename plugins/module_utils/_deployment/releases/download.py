@@ -1,0 +1,154 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Fetch files by URL, in a limited time even if a source hangs.
+
+A module that only observes releases does not import this HTTP client.
+"""
+
+from __future__ import annotations
+
+import http.client
+import os
+import socket
+import stat
+import string
+import typing as t
+import urllib.error
+import urllib.parse
+
+from ansible.module_utils.urls import ConnectionError as UrlsError
+from ansible.module_utils.urls import open_url
+
+from ..._core.errors import ReleaseError
+from ..._machine.waiting import within
+from ..._module_support.argspec import check_timeout
+
+_CHUNK = 1 << 16
+_MAX_REDIRECTS = 10
+_REDIRECT_CODES = (301, 302, 303, 307, 308)
+_FAULTS = (OSError, ValueError, http.client.HTTPException, UrlsError)
+
+
+class UrlFetcher:
+    """Reads ``http``, ``https`` and ``file`` URLs.
+
+    ``timeout`` (seconds) applies to the time until an answer begins, including name resolution, all addresses, TLS and
+    redirects, and then to each wait for more data. A download that progresses may take longer.
+
+    :raises InvalidInput: the timeout is not greater than 0.
+    """
+
+    def __init__(self, timeout: float) -> None:
+        check_timeout(timeout)
+        self._timeout = timeout
+
+    def read(self, url: str, *, limit: int) -> bytes:
+        """Read a small file.
+
+        :raises ReleaseError: its message completes a sentence that begins with the source's name.
+            ``details["missing"]`` is true if the source has no such file.
+        """
+        parts: list[bytes] = []
+        self._stream(url, limit=limit, write=parts.append)
+        return b"".join(parts)
+
+    def save(self, url: str, path: str, *, limit: int) -> None:
+        """Save a file of up to ``limit`` bytes to ``path``.
+
+        :raises ReleaseError: as for ``read``.
+        """
+        with open(path, "wb") as out:
+            self._stream(url, limit=limit, write=out.write)
+
+    def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
+        """Check that a file exists, without reading it.
+
+        :raises ReleaseError: as for ``read``. ``details["challenge"]`` is the header ``WWW-Authenticate``.
+        """
+        try:
+            answer, _length = self._open(url, headers)
+        except _FAULTS as error:
+            raise self._failed(error) from error
+        answer.close()
+
+    def _stream(self, url: str, *, limit: int, write: t.Callable[[bytes], t.Any]) -> None:
+        got = 0
+        try:
+            answer, length = self._open(url)
+            with answer:
+                # What has arrived, as ``read`` would wait for a full chunk and exceed the timeout.
+                for data in iter(lambda: answer.read1(_CHUNK), b""):
+                    got += len(data)
+                    if got > limit:
+                        raise ReleaseError(f"is larger than the limit of {limit >> 20 or 1} MiB")
+                    write(data)
+        except _FAULTS as error:
+            raise self._failed(error) from error
+        if length is not None and got < length:
+            raise ReleaseError(f"ended after {got} of {length} bytes")
+
+    def _open(self, url: str, headers: dict[str, str] | None = None) -> tuple[t.Any, int | None]:
+        parts = urllib.parse.urlsplit(url)
+        if parts.scheme == "file":
+            return _open_file(urllib.parse.unquote(parts.path))
+        # Name resolution has no timeout, and a name may have many addresses, so the whole needs one.
+        answer = within(self._timeout, lambda: self._follow_redirects(url, headers))
+        length = answer.headers.get("Content-Length")
+        return answer, int(length) if length and length.isdigit() else None
+
+    def _follow_redirects(self, url: str, headers: dict[str, str] | None) -> t.Any:
+        """Open a URL. ``open_url`` itself would follow a redirect from https to http."""
+        for _redirect in range(_MAX_REDIRECTS):
+            try:
+                return open_url(
+                    url,
+                    timeout=self._timeout,
+                    headers=headers,
+                    decompress=False,
+                    http_agent="quorum.etcd",
+                    follow_redirects="none",
+                )
+            except urllib.error.HTTPError as error:
+                if error.code not in _REDIRECT_CODES or not error.headers.get("Location"):
+                    raise
+                error.close()
+                url = redirect_target(url, error.headers["Location"])
+        raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
+
+    def _failed(self, error: BaseException) -> ReleaseError:
+        if isinstance(error, urllib.error.HTTPError):
+            error.close()
+            missing, challenge = error.code in (404, 410), error.headers.get("WWW-Authenticate", "")
+            text = f"answered HTTP {error.code} {error.reason}".rstrip()
+            return ReleaseError(text, missing=missing, challenge=challenge)
+        reason = getattr(error, "reason", error)
+        if isinstance(error, socket.timeout) or isinstance(reason, socket.timeout) or "timed out" in str(error):
+            return ReleaseError(f"timed out after {self._timeout:g} s")
+        missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
+        text = getattr(reason, "strerror", None) or str(reason) or type(error).__name__
+        return ReleaseError(f"cannot be fetched ({text})", missing=missing)
+
+
+def redirect_target(url: str, location: str) -> str:
+    """Return the URL that a redirect leads to. It has the login of ``url`` only if it is on the same server.
+
+    :raises ReleaseError: the redirect leads from https to http, or to another kind of URL.
+    """
+    source = urllib.parse.urlsplit(url)
+    # Servers send spaces and other characters unquoted, and http.client decodes headers as Latin-1.
+    quoted = urllib.parse.quote(location, safe=string.punctuation, encoding="latin-1")
+    target = urllib.parse.urlsplit(urllib.parse.urljoin(url, quoted))
+    if target.scheme not in ("https", source.scheme):
+        raise ReleaseError(f"redirects from {source.scheme} to {target.scheme}, which is not followed")
+    is_same_server = target.netloc == source.netloc.rpartition("@")[2]
+    return target._replace(netloc=source.netloc).geturl() if is_same_server else target.geturl()
+
+
+def _open_file(path: str) -> tuple[t.BinaryIO, int]:
+    """Open a regular file. A pipe or device could block forever."""
+    status = os.stat(path)
+    if not stat.S_ISREG(status.st_mode):
+        raise OSError("not a regular file")
+    return open(path, "rb"), status.st_size

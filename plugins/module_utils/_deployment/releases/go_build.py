@@ -1,0 +1,293 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Build etcd's programs from the Go module proxy, with an installed or a downloaded Go.
+
+Go verifies modules with its checksum database. A downloaded toolchain is verified by the hash that is pinned here.
+"""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import dataclasses
+import functools
+import hashlib
+import operator
+import os
+import re
+import shutil
+import typing as t
+import urllib.parse
+import zipfile
+
+from ..._core.address import shown
+from ..._core.errors import ReleaseError
+from ..._core.model import RunCommand
+from ..._core.version import Version
+from .archive import FOR_ALL
+from .desired import GO, arch_of
+
+if t.TYPE_CHECKING:
+    from .download import UrlFetcher
+
+PACKAGES = {
+    "etcd": "go.etcd.io/etcd/server/v3",
+    "etcdctl": "go.etcd.io/etcd/etcdctl/v3",
+    "etcdutl": "go.etcd.io/etcd/etcdutl/v3",
+}
+
+TOOLCHAIN = Version(1, 26, 10)
+TOOLCHAIN_HASHES = {
+    "amd64": "h1:5VAGHlY8yl8pTPVSNIez3SNMy6fWabs+QMR25f3oMT0=",
+    "arm64": "h1:TuAzKmE5TqYnXpnhgY3GtBJCVg4AfNDA/K1gLyX5Hig=",
+}
+"""Hashes from Go's checksum database. They are over the files, not over the zip."""
+
+_UPSTREAM_PROXY = "https://proxy.golang.org"
+# The first Go that downloads a newer one if a module requires it.
+_SWITCHES = Version(1, 21, 0)
+_GO_LINE = re.compile(r"^go (\d+)\.(\d+)(?:\.(\d+))?", re.MULTILINE)
+_GO_VERSION = re.compile(r"\bgo(\d+)\.(\d+)(?:\.(\d+))?")
+_USUAL_PLACES = ("/usr/local/go/bin/go", "/usr/lib/go/bin/go")
+_GO_MOD_LIMIT = 1 << 20
+_TOOLCHAIN_LIMIT = 1 << 28
+_CHUNK = 1 << 20
+
+
+class _Go(t.NamedTuple):
+    """A ``go`` program."""
+
+    path: str
+    version: Version
+
+
+@dataclasses.dataclass(frozen=True)
+class GoBuilder:
+    """Builds releases with Go.
+
+    ``run`` may raise ``OSError`` for a program that cannot be executed. ``environ`` is the present environment, of
+    which ``GOPROXY``, ``PATH`` and ``HOME`` are used. ``machine`` is the output of ``uname -m``. ``cache`` is a
+    directory for downloaded toolchains, empty for none.
+    """
+
+    run: RunCommand
+    fetcher: UrlFetcher
+    environ: t.Mapping[str, str]
+    machine: str
+    cache: str = ""
+
+    def __call__(self, version: Version, arch: str, workdir: str) -> dict[str, str]:
+        """Build ``etcd``, ``etcdctl`` and ``etcdutl`` in ``workdir``. Returns their paths by name.
+
+        Takes several minutes and up to 2 GB of disk space. Without a ``workdir``, only checks whether the module
+        proxies have this version.
+
+        :raises ReleaseError: the build is not possible, or failed.
+        """
+        if version < Version(3, 5, 0):
+            raise ReleaseError(f"etcd {version.line} cannot be built from the Go module proxy; use an archive")
+        installed = self._installed(workdir or "/")
+        proxies, needs = self._find_version(version, self._proxies(installed, workdir or "/"))
+        if not workdir:
+            return {}
+        go = self._choose_go(installed, needs, proxies, workdir)
+        module = os.path.join(workdir, "module")
+        out = os.path.join(workdir, "out")
+        os.mkdir(module)
+        os.mkdir(out)
+        requires = "".join(f"\t{package} v{version}\n" for package in PACKAGES.values())
+        with open(os.path.join(module, "go.mod"), "w", encoding="utf-8") as file:
+            file.write(f"module build\n\ngo {needs}\n\nrequire (\n{requires})\n")
+        environ = {
+            "CGO_ENABLED": "0",
+            "GO111MODULE": "on",
+            "GOARCH": arch,
+            "GOFLAGS": "-mod=mod -modcacherw",
+            "GOOS": "linux",
+            "GOPROXY": ",".join(proxies),
+            # Go moves programs out of there, and with SELinux they keep the label of that directory.
+            "GOTMPDIR": workdir,
+            "GOTOOLCHAIN": "auto",
+            "GOWORK": "off",
+        }
+        if go != installed or not self.environ.get("HOME"):  # the caches of an installed one are used
+            environ["GOPATH"] = os.path.join(workdir, "gopath")
+            environ["GOMODCACHE"] = os.path.join(workdir, "gopath", "mod")
+            environ["GOCACHE"] = os.path.join(workdir, "gocache")
+        flags = f"-s -w -X go.etcd.io/etcd/api/v3/version.GitSHA=v{version}"
+        command = [go.path, "build", "-trimpath", f"-ldflags={flags}", "-o", f"{out}/", *PACKAGES.values()]
+        rc, stdout, stderr = self._execute(command, cwd=module, environ=environ)
+        if rc != 0:
+            raise ReleaseError(f"go build failed: {_last_lines(stderr or stdout, proxies)}")
+        os.replace(os.path.join(out, "server"), os.path.join(out, "etcd"))
+        return {name: os.path.join(out, name) for name in PACKAGES}
+
+    def _execute(self, args: list[str], *, cwd: str, environ: dict[str, str]) -> tuple[int, str, str]:
+        try:
+            return self.run(args, cwd=cwd, environ_update=environ)
+        except OSError as error:
+            return 127, "", f"{args[0]}: {error.strerror or error}"
+
+    def _installed(self, workdir: str) -> _Go | None:
+        """The newest Go on this machine."""
+        toolchains: list[_Go] = []
+        on_path = shutil.which("go", path=self.environ.get("PATH", os.defpath))
+        for path in dict.fromkeys(filter(None, (on_path, *_USUAL_PLACES))):
+            if not os.access(path, os.X_OK):
+                continue
+            rc, out, _err = self._execute([path, "version"], cwd=workdir, environ={"GOTOOLCHAIN": "local"})
+            version = _GO_VERSION.search(out)
+            if rc == 0 and version is not None:
+                toolchains.append(_Go(path, _version_in(version)))
+        return max(toolchains, key=operator.attrgetter("version"), default=None)
+
+    def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
+        """The URLs in ``GOPROXY``, from the environment, else from Go's settings, else Go's default."""
+        setting = self.environ.get("GOPROXY", "")
+        if not setting and installed is not None:
+            rc, out, _err = self._execute([installed.path, "env", "GOPROXY"], cwd=workdir, environ={})
+            setting = out.strip() if rc == 0 else ""
+        urls: list[str] = []
+        for entry in re.split(r"[,|]", setting or _UPSTREAM_PROXY):
+            word = entry.strip().rstrip("/")
+            if word == "off":
+                break
+            if word and word != "direct":
+                urls.append(word)
+        if not urls:
+            entries = ",".join(shown(entry.strip()) for entry in setting.split(","))
+            raise ReleaseError(f"GOPROXY={entries} contains no module proxy")
+        return urls
+
+    def _find_version(self, version: Version, proxies: list[str]) -> tuple[list[str], Version]:
+        """The proxies, beginning with the first that has this version, and the version of Go that it needs."""
+        reasons: list[str] = []
+        for number, proxy in enumerate(proxies):
+            try:
+                url = f"{proxy}/{PACKAGES['etcd']}/@v/v{version}.mod"
+                text = self.fetcher.read(url, limit=_GO_MOD_LIMIT).decode("utf-8", "replace")
+            except ReleaseError as error:
+                reasons.append(f"{shown(proxy)} {error.message}")
+                continue
+            line = _GO_LINE.search(text)
+            if line is not None:
+                # Before 1.21, the go line was not a requirement.
+                return proxies[number:], max(_version_in(line), _SWITCHES)
+            reasons.append(f"{shown(proxy)} did not return a go.mod")
+        raise ReleaseError(f"no module proxy provides etcd {version}: {', '.join(reasons)}")
+
+    def _choose_go(self, installed: _Go | None, needs: Version, proxies: list[str], workdir: str) -> _Go:
+        """The Go to use: an installed one that is new enough, a downloaded one, or one that upgrades itself."""
+        if installed is not None and installed.version >= needs:
+            return installed
+        switches = installed is not None and installed.version >= _SWITCHES
+        if installed is not None and switches and (needs > TOOLCHAIN or arch_of(self.machine) not in TOOLCHAIN_HASHES):
+            return installed
+        if arch_of(self.machine) not in TOOLCHAIN_HASHES:
+            problem = f"Go {installed.version} is too old" if installed else "Go is not installed"
+            raise ReleaseError(
+                f"{problem}, and none can be downloaded for linux-{arch_of(self.machine)}; install Go 1.21 or newer"
+            )
+        try:
+            return _Go(self._fetch_toolchain(proxies, workdir), TOOLCHAIN)
+        except ReleaseError:
+            if installed is not None and switches:
+                return installed
+            raise
+
+    def _fetch_toolchain(self, proxies: list[str], workdir: str) -> str:
+        """Download and unpack the pinned toolchain. Returns the path of its ``go``."""
+        name = f"v0.0.1-go{TOOLCHAIN}.linux-{arch_of(self.machine)}"
+        root = os.path.join(workdir, "toolchain")
+        cached = os.path.join(self.cache, GO, f"{name}.zip") if self.cache else ""
+        if cached and os.path.isfile(cached):
+            try:
+                return self._unpack_toolchain(cached, root, name)
+            except ReleaseError:
+                shutil.rmtree(root, ignore_errors=True)
+        archive = os.path.join(workdir, f"{name}.zip")
+        reasons: list[str] = []
+        for proxy in proxies:
+            try:
+                self.fetcher.save(f"{proxy}/golang.org/toolchain/@v/{name}.zip", archive, limit=_TOOLCHAIN_LIMIT)
+                path = self._unpack_toolchain(archive, root, name)
+            except ReleaseError as error:
+                reasons.append(f"{shown(proxy)} {error.message}")
+                shutil.rmtree(root, ignore_errors=True)
+                continue
+            if cached:
+                _cache_toolchain(archive, cached)
+            return path
+        raise ReleaseError(f"Go {TOOLCHAIN} cannot be downloaded: {', '.join(reasons)}")
+
+    def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
+        got = unpack_module(archive, root, f"golang.org/toolchain@{name}/")
+        if got != TOOLCHAIN_HASHES[arch_of(self.machine)]:
+            raise ReleaseError(f"{name}.zip has the hash {got}, expected {TOOLCHAIN_HASHES[arch_of(self.machine)]}")
+        _make_usable(root)
+        return os.path.join(root, "bin", "go")
+
+
+def unpack_module(archive: str, root: str, prefix: str) -> str:
+    """Unpack a module's zip into the new directory ``root``, without the ``prefix`` of its names. Returns its hash.
+
+    The hash is that of ``go.sum``: ``h1:`` and the base64 of a sha256 over the sorted lines ``SHA256  NAME``.
+
+    :raises ReleaseError: the zip is corrupt, or a path in it is not valid.
+    """
+    lines: list[tuple[str, str]] = []
+    try:
+        with zipfile.ZipFile(archive) as zipped:
+            for entry in zipped.infolist():
+                parts = entry.filename[len(prefix) :].split("/")
+                if not entry.filename.startswith(prefix) or any(part in ("", ".", "..") for part in parts):
+                    raise ReleaseError(f"{os.path.basename(archive)} contains an invalid path")
+                path = os.path.join(root, *parts)
+                os.makedirs(os.path.dirname(path), exist_ok=True)
+                digest = hashlib.sha256()
+                with zipped.open(entry) as source, open(path, "xb") as out:
+                    for data in iter(functools.partial(source.read, _CHUNK), b""):
+                        digest.update(data)
+                        out.write(data)
+                lines.append((entry.filename, digest.hexdigest()))
+    except (zipfile.BadZipFile, NotImplementedError, EOFError, RuntimeError, OSError) as error:
+        raise ReleaseError(f"{os.path.basename(archive)} cannot be unpacked: {error}") from error
+    summary = hashlib.sha256("".join(f"{digest}  {name}\n" for name, digest in sorted(lines)).encode())
+    return f"h1:{base64.b64encode(summary.digest()).decode()}"
+
+
+def _make_usable(root: str) -> None:
+    """Set modes and restore ``go.mod`` files, as Go does for downloaded toolchains."""
+    for folder, _folders, files in os.walk(root):
+        inside = os.path.relpath(folder, root).split(os.sep)
+        runs = inside[0] == "bin" or inside[:2] == ["pkg", "tool"]
+        for name in files:
+            path = os.path.join(folder, name)
+            if runs:
+                os.chmod(path, FOR_ALL)
+            elif name == "_go.mod":
+                shutil.copyfile(path, os.path.join(folder, "go.mod"))
+
+
+def _cache_toolchain(archive: str, cached: str) -> None:
+    """Cache the toolchain, if possible. It is verified again when used."""
+    with contextlib.suppress(OSError):
+        os.makedirs(os.path.dirname(cached), exist_ok=True)
+        shutil.copyfile(archive, f"{cached}.new")
+        os.replace(f"{cached}.new", cached)
+
+
+def _version_in(match: t.Match[str]) -> Version:
+    """A version of Go, which may have no patch number."""
+    return Version(*map(int, match.groups(default="0")))
+
+
+def _last_lines(text: str, proxies: t.Iterable[str]) -> str:
+    """The last lines of Go's output, without passwords of the proxies."""
+    for proxy in proxies:
+        secret = urllib.parse.urlsplit(proxy).netloc.rpartition("@")[0]
+        if secret:
+            text = text.replace(f"{secret}@", "")
+    return " / ".join(line.strip() for line in text.strip().splitlines()[-3:]) or "no output"

@@ -1,0 +1,326 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A container image in an engine: from the first source that gives the right one."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import re
+import typing as t
+import urllib.parse
+
+from ..._core.errors import InvalidInput, ReleaseError, ServiceError
+from ..._core.image_name import ImageName
+from ..._machine.files import changing, read_text, write_whole
+from ..containers import Engine
+from .archive import disk_space, is_full
+from .desired import SCHEME, Attempt, OnController, is_on_controller
+
+if t.TYPE_CHECKING:
+    from .download import UrlFetcher
+
+# --- Check whether a registry has an image, without pulling it ---
+#
+# Not every engine has a command for this. Pulling is left to the engine, which has logins, mirrors and certificates.
+
+_MANIFESTS = ("vnd.oci.image.index.v1", "vnd.oci.image.manifest.v1", "vnd.docker.distribution.manifest.list.v2")
+_ACCEPTS = ", ".join(f"application/{kind}+json" for kind in (*_MANIFESTS, "vnd.docker.distribution.manifest.v2"))
+_HOSTS = {"docker.io": "registry-1.docker.io"}
+_TOKEN_LIMIT = 1 << 20
+
+
+def lacks(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool:
+    """Whether the registry reports that it does not have the image.
+
+    Also false if only the engine could tell, because the registry needs a login or cannot be reached.
+    ``insecure``: the registry has no TLS.
+    """
+    path = image.repository.partition("/")[2]
+    scheme, host = "http" if insecure else "https", _HOSTS.get(image.registry, image.registry)
+    url = f"{scheme}://{host}/v2/{path}/manifests/{image.digest or image.tag}"
+    headers = {"Accept": _ACCEPTS}
+    try:
+        fetcher.find(url, headers=headers)
+    except ReleaseError as error:
+        challenge = error.details.get("challenge", "")
+        if not challenge:
+            return bool(error.details.get("missing"))
+    else:
+        return False
+    try:
+        fetcher.find(url, headers={**headers, "Authorization": f"Bearer {_anonymous_token(challenge, fetcher)}"})
+    except (ReleaseError, ValueError, KeyError) as error:
+        return isinstance(error, ReleaseError) and bool(error.details.get("missing"))
+    return False
+
+
+def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
+    """Get the token that registries require even for public images, as their ``WWW-Authenticate`` header describes."""
+    options = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
+    query = urllib.parse.urlencode({key: options[key] for key in ("service", "scope") if key in options})
+    answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_TOKEN_LIMIT))
+    return str(answer.get("token") or answer["access_token"])
+
+
+# --- A container image in an engine: from the first source that gives the right one ---
+#
+# An image gets its name last, once its content is verified: no wrong or incomplete image ever has it.
+
+_CERTIFICATES = {"docker": "/etc/docker/certs.d", "podman": "/etc/containers/certs.d"}
+_CA_FILE = "quorum-etcd.crt"
+_SPACE = 150 * 10**6  # its layers, packed and unpacked
+
+
+@dataclasses.dataclass(frozen=True)
+class RegistrySettings:
+    """The settings of a registry. ``ca`` is its authority's certificate (PEM) or a path; ``insecure``: without TLS."""
+
+    ca: str = ""
+    insecure: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
+class DesiredImage:
+    """The desired image. ``sources`` are image names and paths of archives; ``timeout`` is for each, in seconds.
+
+    ``version`` is the one that its etcd must report, empty for any.
+    """
+
+    name: ImageName
+    sources: tuple[ImageName | str, ...]
+    registries: t.Mapping[str, RegistrySettings] = dataclasses.field(default_factory=dict)
+    version: str = ""
+    timeout: float = 300.0
+
+
+@dataclasses.dataclass(frozen=True)
+class InstallResult:
+    """``before`` and ``after`` are image IDs, empty if there is no such image. In check mode ``after`` may be empty.
+
+    ``source`` is the one that provided the image, or in check mode would.
+    """
+
+    changed: bool
+    before: str = ""
+    after: str = ""
+    source: str = ""
+    attempts: tuple[Attempt, ...] = ()
+
+
+class _Failed(Exception):
+    """A source failed. The message completes a sentence that begins with its name."""
+
+
+def desired_image(
+    *,
+    name: str,
+    sources: t.Sequence[str],
+    registries: t.Mapping[str, t.Any] | None = None,
+    version: str = "",
+    timeout: float = 300.0,
+) -> DesiredImage:
+    """Parse the options. The default source is the image's name.
+
+    :raises InvalidInput: lists all problems at once.
+    """
+    errors: list[str] = []
+    parsed: ImageName | None = None
+    parsed_sources: list[ImageName | str] = []
+    try:
+        parsed = ImageName.parse(name)
+    except ValueError as error:
+        errors.append(f"name: {error}.")
+    for source in sources or [name]:
+        try:
+            parts = urllib.parse.urlsplit(source)
+            if is_on_controller(source):
+                parsed_sources.append(source)
+            elif parts.scheme == "file" and not parts.netloc and parts.path.startswith("/"):
+                parsed_sources.append(urllib.parse.unquote(parts.path))
+            else:
+                parsed_sources.append(ImageName.parse(source, tag=parsed.tag if parsed else "latest"))
+        except ValueError:
+            errors.append(f"sources: {source!r} is not an image name, a file:// URL or a {SCHEME}:// URL.")
+    parsed_registries: dict[str, RegistrySettings] = {}
+    for host, settings in (registries or {}).items():
+        if not isinstance(settings, dict) or set(settings) - {"ca", "insecure"} or "/" in host:
+            errors.append(f"registries: {host!r} must be a host name with the keys ca and insecure only.")
+            continue
+        insecure = str(settings.get("insecure", False)).lower() in ("true", "yes", "1", "on")
+        parsed_registries[str(host)] = RegistrySettings(ca=str(settings.get("ca") or ""), insecure=insecure)
+    if timeout <= 0:
+        errors.append(f"timeout: must be greater than 0, not {timeout:g}.")
+    if errors or parsed is None:
+        raise InvalidInput(" ".join(errors), remedy="See the module's documentation for valid values.")
+    number = re.sub(r"\Av(?=\d)", "", version)  # as in tags; etcd reports its version without the letter
+    return DesiredImage(parsed, tuple(parsed_sources), parsed_registries, number, timeout)
+
+
+def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_mode: bool = False) -> InstallResult:
+    """Pull or load the image unless the engine has it. In check mode, ``fetcher`` only checks the sources.
+
+    :raises ReleaseError: all sources failed, with the reasons in ``details["attempts"]``, or there is no engine.
+    :raises OnController: the next source is on the controller.
+    :raises ServiceError: the engine does not answer.
+    """
+    if not (engine.present or check_mode):
+        raise ReleaseError(
+            f"{engine.name} is not installed.",
+            remedy="Install it, or set etcd_container_engine_install to true.",
+            missing=engine.name,
+        )
+    before = engine.image_id(str(desired.name))
+    attempts: list[Attempt] = []
+    if before:
+        try:
+            _verify(before, desired, engine)
+            return InstallResult(changed=False, before=before, after=before)
+        except _Failed as failure:
+            attempts.append(Attempt("the present image", ok=False, reason=str(failure)))
+    for source in desired.sources:
+        if isinstance(source, str) and is_on_controller(source):
+            raise OnController(source)
+        shown = f"file://{source}" if isinstance(source, str) else str(source)
+        try:
+            image = _find(source, desired, fetcher) if check_mode else _install(source, desired, engine)
+        except _Failed as failure:
+            attempts.append(Attempt(shown, ok=False, reason=str(failure)))
+            continue
+        attempts.append(Attempt(shown, ok=True, reason=""))
+        return InstallResult(changed=True, before=before, after=image, source=shown, attempts=tuple(attempts))
+    reasons = "; ".join(f"{attempt.source} {attempt.reason}" for attempt in attempts)
+    message = f"No source provided the image {desired.name}: {reasons}."
+    remedy = "Fix one of these sources, or set another one in etcd_image_sources."
+    if is_full(reasons):
+        message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_SPACE)}. {message}"
+        remedy = f"Free disk space, for example with `{engine.name} image prune`."
+    raise ReleaseError(message, remedy=remedy, attempts=[attempt._asdict() for attempt in attempts])
+
+
+def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> str:
+    name = str(desired.name)
+    before = engine.image_id(name)
+    image = _load(source, desired, engine) if isinstance(source, str) else _pull(source, desired, engine)
+    try:
+        _verify(image, desired, engine)
+    except _Failed:
+        if not before and engine.image_id(name):  # as it is called in the archive or registry
+            engine.call("image", "rm", desired.name.tagged)
+        raise
+    _tag(image, desired.name, engine)
+    return image
+
+
+def _find(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
+    """Check that a source may have the image. Returns an empty ID."""
+    if isinstance(source, str):
+        if not os.path.isfile(source):
+            raise _Failed("does not exist")
+    elif lacks(
+        _pinned(source, desired), fetcher, insecure=desired.registries.get(source.registry, RegistrySettings()).insecure
+    ):
+        raise _Failed("does not exist in its registry")
+    return ""
+
+
+def _pinned(source: ImageName, desired: DesiredImage) -> ImageName:
+    return source if source.digest else source._replace(digest=desired.name.digest)
+
+
+def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[int, str, str]:
+    """Call the engine with the timeout for sources. If it times out, the next source may still work."""
+    try:
+        return engine.call(*words, timeout=desired.timeout)
+    except ServiceError as error:
+        raise _Failed(f"timed out after {desired.timeout:g} s") from error
+
+
+def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
+    """Load an archive as created by ``docker save``. Returns the image's ID."""
+    if not os.path.isfile(path):
+        raise _Failed("does not exist")
+    code, out, problem = _call_engine(desired, engine, "load", f"--input={path}")
+    if code:
+        raise _Failed(f"cannot be loaded ({_reason_in(problem or out)})")
+    loaded = re.findall(r"^Loaded image(?:\(s\)| ID)?: *(\S+)\s*$", out, re.MULTILINE)
+    images = [engine.image_id(name.rstrip(",")) for name in loaded]
+    if len(images) != 1 or not images[0]:
+        raise _Failed(f"contains {len(images)} images instead of one")
+    return images[0]
+
+
+def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
+    source = _pinned(source, desired)
+    registry = desired.registries.get(source.registry, RegistrySettings())
+    if registry.ca:
+        trust(source.registry, registry.ca, _CERTIFICATES[engine.name])
+    options = ["--tls-verify=false"] if registry.insecure and engine.name == "podman" else []
+    code, out, problem = _call_engine(desired, engine, "pull", "--quiet", *options, source.pullable)
+    if code:
+        raise _Failed(_pull_failure(problem or out, source, registry, engine))
+    image = engine.fetched(source)
+    if not image:
+        raise _Failed(f"was pulled, but {engine.name} does not have it")
+    return image
+
+
+def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
+    text = _reason_in(problem)
+    if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:
+        how = f'"insecure-registries": ["{source.registry}"] in /etc/docker/daemon.json, then systemctl reload docker'
+        text = f"has no TLS, which must be allowed in Docker's configuration: {how}"
+        return text if registry.insecure else f"{text} ({_reason_in(problem)})"
+    return f"cannot be pulled ({text})"
+
+
+def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
+    """Verify an image before it gets its name."""
+    if desired.name.digest and desired.name.digest not in engine.digests(image):
+        raise _Failed(f"does not have the digest {desired.name.digest}")
+    if not desired.version:
+        return
+    version, problem = engine.version(image)
+    if not version:
+        raise _Failed(f"has no etcd in its PATH that runs on this machine ({_reason_in(problem)})")
+    if version != desired.version:
+        raise _Failed(f"contains etcd {version}, not {desired.version}")
+
+
+def _tag(image: str, name: ImageName, engine: Engine) -> None:
+    code, out, problem = engine.call("tag", image, name.tagged)
+    if code:
+        raise _Failed(f"cannot be tagged as {name.tagged} ({_reason_in(problem or out)})")
+
+
+def trust(registry: str, ca: str, directory: str) -> None:
+    """Install a registry's certificate authority for an engine, which reads it for each pull.
+
+    :raises ReleaseError: the certificate cannot be read or written.
+    """
+    path = os.path.join(directory, registry, _CA_FILE)
+    try:
+        if "-----BEGIN " not in ca:
+            with open(ca, encoding="ascii") as stream:
+                ca = stream.read()
+        text = ca.rstrip("\n") + "\n"
+        text.encode("ascii")  # fail now, as reading it again would
+    except (OSError, UnicodeError) as error:
+        raise ReleaseError(
+            f"The certificate authority of {registry} cannot be installed: {error}.",
+            remedy="Set it to PEM text, or to the path of a file on the host.",
+        ) from error
+    if read_text(path) != text:
+        with changing(path, "written", ReleaseError):
+            os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
+            write_whole(path, text, 0o644)
+
+
+def _reason_in(text: str) -> str:
+    """The reason in an engine's output: its last line without prefix, or the line about a full disk."""
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    last = next(filter(is_full, lines), lines[-1] if lines else "no reason given")
+    return re.sub(r"^(Error: |Error response from daemon: )+", "", last).rstrip(".,")

@@ -1,0 +1,210 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Install an etcd release in its own directory, from the first source that passes verification.
+
+A release is a directory with ``etcd``, ``etcdctl``, ``etcdutl`` (not in 3.4) and the manifest ``release.json``. It is
+renamed into place when complete, and never modified afterwards.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import os
+import stat
+import typing as t
+
+from ..._core.errors import Refused, ReleaseError
+from ..._core.model import RunCommand, size_text
+from ..._core.version import Version
+from ..._machine.files import held, read_bytes, write_whole
+from ..._machine.service_user import make_public
+from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
+from .archive import (
+    disk_space,
+    is_full,
+    lock_path,
+    publish,
+    remove_all,
+    remove_stale,
+    scratch_directory,
+    sha256_of,
+    stale_directories,
+)
+from .desired import GO, Attempt, DesiredRelease, programs
+from .sources import Builder, SourceSearch, StagedRelease
+
+if t.TYPE_CHECKING:
+    from .download import UrlFetcher
+
+MANIFEST = "release.json"
+# For an archive and the programs from it; for a build with its toolchain, modules and cache.
+_SPACE_TO_UNPACK = 90 * 10**6
+_SPACE_TO_BUILD = 2 * 10**9
+_READ_AND_RUN = 0o555
+
+
+@dataclasses.dataclass(frozen=True)
+class Release:
+    """An installed release. ``checksum`` is the sha256 of its archive, empty if it was built without one."""
+
+    version: str
+    arch: str
+    source: str
+    checksum: str
+    files: dict[str, str]
+
+
+@dataclasses.dataclass(frozen=True)
+class InstallResult:
+    """The result of ``ensure``.
+
+    ``before`` is the intact release that was installed before. In check mode, ``after`` is ``None`` if a release would
+    be installed, from the last of the ``attempts``.
+    """
+
+    changed: bool
+    before: Release | None
+    after: Release | None
+    attempts: tuple[Attempt, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+
+def present(dest: str) -> Release | None:
+    """The release in ``dest``, or ``None`` if there is none or it does not match its manifest.
+
+    Verifies the checksums of all programs, which takes 0.1 s for the 60 MB of etcd 3.6.
+    """
+    try:
+        if os.geteuid() == 0 and any(is_changeable(os.path.join(dest, name)) for name in os.listdir(dest)):
+            return None  # whoever can change a binary can also change its checksum in the manifest
+        release = Release(**json.loads(read_bytes(os.path.join(dest, MANIFEST))))
+        version = Version.parse(release.version)
+        if any(name not in release.files for name in programs(version)):
+            return None
+        for name, checksum in release.files.items():
+            path = os.path.join(dest, os.path.basename(name))
+            status = os.lstat(path)
+            usable = stat.S_ISREG(status.st_mode) and status.st_mode & _READ_AND_RUN == _READ_AND_RUN
+            if not usable or sha256_of(path) != checksum:
+                return None
+    except (OSError, ValueError, TypeError, AttributeError):
+        return None
+    return release
+
+
+def ensure(
+    desired: DesiredRelease,
+    *,
+    fetcher: UrlFetcher,
+    run: RunCommand,
+    builder: Builder,
+    check_mode: bool = False,
+    service_user: str = "",
+) -> InstallResult:
+    """Install the release unless it is installed. Safe for concurrent calls with the same ``dest``.
+
+    :param service_user: root takes the parent of ``dest`` over from this user.
+    :raises ReleaseError: all sources failed, with the reasons in ``details["attempts"]``, or the disk is full.
+    :raises OnController: the next source is on the controller.
+    :raises Refused: ``dest`` contains something other than a release, or another user can change its parent.
+    """
+    before = present(desired.dest)
+    if _is_desired(before, desired):
+        if not check_mode:
+            remove_stale(desired.dest)
+        return InstallResult(changed=False, before=before, after=before)
+    _refuse_other_files(desired.dest)
+    parent = os.path.dirname(desired.dest)
+    needed = _SPACE_TO_BUILD if set(desired.sources) == {GO} else _SPACE_TO_UNPACK
+    search = SourceSearch(desired, fetcher=fetcher, run=run, builder=builder)
+    if check_mode:
+        space = disk_space(parent, needed=needed)
+        warnings = () if space.free >= space.needed else (f"etcd {desired.version} may not fit: {space}.",)
+        attempts = search.find()
+        return InstallResult(True, before, None, attempts, (*warnings, *search.warnings))
+    try:
+        _make_trusted_parent(desired.dest, service_user)
+        with held(lock_path(desired.dest)):
+            before = present(desired.dest)
+            if _is_desired(before, desired):
+                return InstallResult(changed=False, before=before, after=before)
+            _refuse_other_files(desired.dest)
+            remove_all(stale_directories(desired.dest))
+            with scratch_directory(desired.dest) as scratch:
+                return _install(search.stage(scratch), desired, before, os.path.join(scratch, "previous"))
+    except (ReleaseError, OSError) as error:
+        failure = error if isinstance(error, ReleaseError) else _not_written(error, desired, parent)
+        if is_full(failure.message):
+            raise ReleaseError(
+                f"A disk is full: {disk_space(parent, needed=needed)}. {failure.message}",
+                remedy="Free disk space, or choose a dest (etcd_release_dir or proxy_release_dir) on another file "
+                "system.",
+                **failure.details,
+            ) from None
+        raise failure from None
+
+
+def _make_trusted_parent(dest: str, service_user: str) -> None:
+    """Create the directory in which a release is unpacked and run. No other user may be able to replace its entries."""
+
+    def protect() -> None:
+        if os.geteuid() == 0 and find_untrusted(lock_path(dest)):
+            reclaim_directory(os.path.dirname(dest), service_user)
+
+    protect()
+    make_public(os.path.dirname(dest))
+    protect()  # another user may have created the directory first
+
+
+def how_far(desired: DesiredRelease) -> str:
+    """What an installation that is under way has fetched and built until now."""
+    size = 0
+    with contextlib.suppress(OSError):  # files come and go
+        for scratch in stale_directories(desired.dest):
+            for folder, _folders, files in os.walk(scratch):
+                size += sum(os.path.getsize(os.path.join(folder, name)) for name in files)
+    return f"installs etcd {desired.version}, {size_text(size)} so far"
+
+
+def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
+    """Add the manifest, and move the release into place. ``previous`` is where the replaced one goes."""
+    source = staged.attempts[-1].source
+    after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
+    manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
+    write_whole(os.path.join(staged.path, MANIFEST), f"{manifest}\n", 0o644)
+    publish(staged.path, desired.dest, previous)
+    return InstallResult(True, before, after, staged.attempts, staged.warnings)
+
+
+def _not_written(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
+    return ReleaseError(
+        f"etcd {desired.version} cannot be installed in {desired.dest}: {error.strerror or error} "
+        f"({error.filename or parent}).",
+        remedy="Set become: true, or choose another dest.",
+    )
+
+
+def _is_desired(release: Release | None, desired: DesiredRelease) -> bool:
+    return release is not None and release.version == str(desired.version) and release.arch == desired.arch
+
+
+def _refuse_other_files(dest: str) -> None:
+    """:raises Refused: ``dest`` contains anything other than the files of a release."""
+    try:
+        status = os.lstat(dest)
+        entries = set(os.listdir(dest)) if stat.S_ISDIR(status.st_mode) else {""}
+    except FileNotFoundError:
+        return
+    except OSError as error:
+        raise Refused(f"{dest} cannot be read: {error.strerror}.", remedy="Choose another dest.") from error
+    others = sorted(entries - {"etcd", "etcdctl", "etcdutl", MANIFEST})
+    if others:
+        what = "is not a directory" if others == [""] else f"contains other files than a release, such as {others[0]!r}"
+        raise Refused(
+            f"{dest} {what}. It was not changed.",
+            remedy="Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this one aside.",
+        )

@@ -1,0 +1,282 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Fetch a release from the first source that passes verification."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import os
+import re
+import shutil
+import tempfile
+import typing as t
+import urllib.parse
+
+from ..._core.address import shown
+from ..._core.errors import ReleaseError
+from ..._core.model import RunCommand
+from ..._core.version import Version
+from ..._machine.files import move_whole, read_text, write_whole
+from ..._machine.service_user import make_public
+from .archive import FOR_ALL, SHA256, pack, sha256_of, unpack, verify
+from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, is_on_controller, programs, top_of
+
+if t.TYPE_CHECKING:
+    from .download import UrlFetcher
+
+NOT_CACHED = "does not contain"  # begins the reason of a cache without the release
+_ARCHIVE_LIMIT = 1 << 29
+_SUMS_LIMIT = 1 << 20
+
+
+# Builds the programs of a release for an architecture in a directory, and returns their paths by name, or raises
+# ``ReleaseError``. Without a directory it only checks whether the sources are available.
+Builder = t.Callable[[Version, str, str], t.Dict[str, str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class StagedRelease:
+    """The verified programs in the temporary directory ``path``.
+
+    ``files`` are their sha256 checksums by name, ``checksum`` is that of the archive, empty without one.
+    """
+
+    path: str
+    files: dict[str, str]
+    checksum: str
+    attempts: tuple[Attempt, ...]
+    warnings: tuple[str, ...]
+
+
+@dataclasses.dataclass(frozen=True)
+class _Fetched:
+    """Programs from a source by name, with the sha256 of their archive, if any.
+
+    Without programs, the source was only checked and has the release.
+    """
+
+    programs: dict[str, str] = dataclasses.field(default_factory=dict)
+    checksum: str = ""
+
+
+# Fetches a release from a source into an empty directory, or for "" only checks whether the source has it.
+_Get = t.Callable[[str], _Fetched]
+_Result = t.TypeVar("_Result")
+
+
+class SourceSearch:
+    """Tries the sources of a release in order, the cache first."""
+
+    def __init__(self, desired: DesiredRelease, *, fetcher: UrlFetcher, run: RunCommand, builder: Builder) -> None:
+        self._desired = desired
+        self._fetcher = fetcher
+        self._run = run
+        self._builder = builder
+        self._top = top_of(desired.version, desired.arch)
+        self._names = programs(desired.version)
+        self._warnings: list[str] = []
+
+    def stage(self, scratch: str) -> StagedRelease:
+        """Fetch from the first source that passes verification. ``scratch`` is a temporary directory."""
+
+        def fetch(get: _Get) -> tuple[str, dict[str, str], str]:
+            workdir = tempfile.mkdtemp(dir=scratch)
+            try:
+                fetched = get(workdir)
+                return (*self._move_programs(fetched, f"{workdir}-release"), fetched.checksum)
+            except ReleaseError:
+                shutil.rmtree(workdir, ignore_errors=True)
+                raise
+
+        (path, files, checksum), attempts = self._first(fetch)
+        return StagedRelease(path, files, checksum, attempts, tuple(self._warnings))
+
+    def find(self) -> tuple[Attempt, ...]:
+        """Find the first source that has the release, without fetching it.
+
+        :raises ReleaseError: no source has it.
+        """
+        return self._first(lambda get: get(""))[1]
+
+    @property
+    def warnings(self) -> tuple[str, ...]:
+        """The warnings about the source that was last found or fetched."""
+        return tuple(self._warnings)
+
+    def _first(self, use: t.Callable[[_Get], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
+        """The result of ``use`` for the first source for which it succeeds, and all attempts."""
+        attempts: list[Attempt] = []
+        for source, get in self._sources():
+            try:
+                result = use(get)
+            except ReleaseError as error:
+                attempts.append(Attempt(source, False, error.message))
+                continue
+            return result, (*attempts, Attempt(source, True, ""))
+        raise ReleaseError(
+            f"No source provided etcd {self._desired.version} for linux-{self._desired.arch}. "
+            + " ".join(f"{attempt.source}: {attempt.reason}." for attempt in attempts),
+            remedy="Set a source that this host can reach (a mirror, a file:// directory, or go), a controller:// "
+            "directory, or the checksum of the archive.",
+            attempts=[attempt._asdict() for attempt in attempts],
+        )
+
+    def _sources(self) -> t.Iterator[tuple[str, _Get]]:
+        if self._desired.cache:
+            yield self._desired.cache, self._from_cache
+        for source in self._desired.sources:
+            if source == GO:
+                yield GO, self._from_go
+            else:
+                yield shown(source), functools.partial(self._from_url, source)
+
+    def _from_cache(self, workdir: str) -> _Fetched:
+        reasons: list[str] = []
+        directories = [("kept", self._desired.cache)]
+        if GO in self._desired.sources:
+            directories.append(("built", os.path.join(self._desired.cache, GO)))
+        for kind, directory in directories:
+            folder = os.path.join(directory, f"v{self._desired.version}")
+            archive = os.path.join(folder, f"{self._top}.tar.gz")
+            if not os.path.isfile(archive):
+                continue
+            sums = f"file://{urllib.parse.quote(folder)}/{SUMS}"
+            try:
+                # An archive that was built here has another checksum than upstream's.
+                checksum = self._published_checksum(sums) if kind == "built" else self._expected_checksum(sums)
+                verify(archive, checksum)
+                if not workdir:
+                    return _Fetched()
+                return _Fetched(unpack(archive, os.path.join(workdir, kind), self._top, self._names), checksum)
+            except ReleaseError as error:
+                reasons.append(error.message)
+        raise ReleaseError("; ".join(reasons) or f"{NOT_CACHED} {self._top}.tar.gz")
+
+    def _from_url(self, source: str, workdir: str) -> _Fetched:
+        """Fetch the archive from a mirror, or from its own URL."""
+        name = f"{self._top}.tar.gz"
+        if is_on_controller(source):
+            raise OnController(source, [f"v{self._desired.version}/{name}", name])
+        folder = source[: -len(name) - 1] if source.endswith(f"/{name}") else f"{source}/v{self._desired.version}"
+        archive = os.path.join(workdir, name)
+        try:
+            checksum = self._expected_checksum(f"{folder}/{SUMS}")
+        except ReleaseError as error:
+            if error.details.get("missing"):
+                # A mirror without the release lacks its checksum, too.
+                self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+            raise
+        if not workdir:
+            self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+            self._warn_if_not_pinned(source)
+            return _Fetched()
+        self._naming_file(name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_ARCHIVE_LIMIT))
+        verify(archive, checksum)
+        unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
+        self._cache_archive(archive, checksum, self._desired.cache)
+        self._warn_if_not_pinned(source)
+        return _Fetched(unpacked, checksum)
+
+    @staticmethod
+    def _naming_file(name: str, fetch: t.Callable[[], None]) -> None:
+        """:raises ReleaseError: as ``fetch`` does, with the name of the file."""
+        try:
+            fetch()
+        except ReleaseError as error:
+            raise ReleaseError(f"{name} {error.message}") from error
+
+    def _from_go(self, workdir: str) -> _Fetched:
+        built = self._builder(self._desired.version, self._desired.arch, workdir)
+        if not (workdir and self._desired.cache):
+            return _Fetched(built)
+        archive = os.path.join(workdir, f"{self._top}.tar.gz")
+        pack(built, archive, self._top)
+        checksum = sha256_of(archive)
+        self._cache_archive(archive, checksum, os.path.join(self._desired.cache, GO))
+        return _Fetched(built, checksum)
+
+    def _expected_checksum(self, sums: str) -> str:
+        """The expected sha256: from the options, else from the ``SHA256SUMS`` at that URL."""
+        return self._pinned_checksum() or self._published_checksum(sums)
+
+    def _pinned_checksum(self) -> str:
+        return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
+
+    def _warn_if_not_pinned(self, source: str) -> None:
+        """Warn if the checksum comes from the same place as the archive, so that it only detects damage."""
+        if self._pinned_checksum():
+            return
+        risk = "Whoever controls that source can replace both files."
+        if source.startswith("http:"):
+            risk = "Both files came over unencrypted http, so anyone on the network path could have replaced them."
+        self._warnings.append(
+            f"{self._top}.tar.gz has no pinned checksum, and was only compared with the {SUMS} of its own source. "
+            f"{risk} Set its sha256 in etcd_release_checksums."
+        )
+
+    def _published_checksum(self, sums: str) -> str:
+        name = f"{self._top}.tar.gz"
+        unknown = f"the checksum of {name} is unknown: it is neither pinned nor set, and"
+        try:
+            text = self._fetcher.read(sums, limit=_SUMS_LIMIT).decode("utf-8", "replace")
+        except ReleaseError as error:
+            if error.details.get("missing"):
+                raise ReleaseError(f"{unknown} the source has no {SUMS}", missing=True) from error
+            raise ReleaseError(f"{SUMS} {error.message}") from error
+        for line in text.splitlines():
+            words = line.split()
+            if words[1:] in ([name], [f"*{name}"], [f"./{name}"]) and SHA256.match(words[0].lower()):
+                return words[0].lower()
+        raise ReleaseError(f"{unknown} the source's {SUMS} does not contain it")
+
+    def _move_programs(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
+        """Move the programs to ``staged``. Returns their sha256 checksums by name.
+
+        :raises ReleaseError: a program does not run here, or reports another version.
+        """
+        os.mkdir(staged, 0o700)
+        files: dict[str, str] = {}
+        for name in self._names:
+            path = os.path.join(staged, name)
+            os.replace(fetched.programs[name], path)
+            os.chmod(path, FOR_ALL)
+            files[name] = sha256_of(path)
+            if self._desired.runs_here:
+                self._check_version(name, path)
+        os.chmod(staged, FOR_ALL)
+        return staged, files
+
+    def _check_version(self, name: str, path: str) -> None:
+        try:
+            # On arm64, etcd 3.4 needs the variable even to report its version.
+            environ = {"ETCD_UNSUPPORTED_ARCH": "arm64"}
+            rc, out, err = self._run([path, "--version" if name == "etcd" else "version"], environ_update=environ)
+        except OSError as error:
+            raise ReleaseError(f"its {name} does not run here: {error.strerror or error}") from error
+        lines = f"{out}\n{err}".strip().splitlines() or ["no output"]
+        if rc != 0:
+            raise ReleaseError(f"its {name} does not run here: {lines[-1]}")
+        if not re.search(rf"version: {re.escape(str(self._desired.version))}$", out, re.IGNORECASE | re.MULTILINE):
+            raise ReleaseError(f"its {name} is not {self._desired.version}: it reports {lines[0]!r}")
+
+    def _cache_archive(self, archive: str, checksum: str, directory: str) -> None:
+        """Store the archive in the cache, with the layout of a mirror. A failure is only a warning."""
+        if not self._desired.cache:
+            return
+        folder = os.path.join(directory, f"v{self._desired.version}")
+        name = f"{self._top}.tar.gz"
+        try:
+            make_public(folder)
+            with tempfile.TemporaryDirectory(prefix=".keep.", dir=folder) as temporary:
+                copy = os.path.join(temporary, name)
+                shutil.copyfile(archive, copy)
+                os.chmod(copy, 0o644)
+                move_whole(copy, os.path.join(folder, name))
+            sums = os.path.join(folder, SUMS)
+            lines = [line for line in read_text(sums).splitlines() if not line.endswith(f" {name}")]
+            write_whole(sums, "".join(f"{line}\n" for line in sorted([*lines, f"{checksum}  {name}"])), 0o644)
+        except OSError as error:
+            self._warnings.append(f"{name} could not be cached in {directory}: {error.strerror or error}.")

@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Files that etcd reads only when it starts: CA certificates and the keys of its JWT tokens.
+
+To detect that a running server needs a restart, it is started with digests of these files in its environment.
+Certificates and their keys are not included: etcd reads them again for each connection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import os
+import re
+import typing as t
+
+from .._core.settings.environment import FILE_DIGEST
+from .._machine.files import read_bytes
+
+OnHost = t.Callable[[str], str]
+
+_AUTHORITIES = ("PEER_TRUSTED_CA_FILE", "TRUSTED_CA_FILE")
+_TOKEN_KEY = re.compile(r",(pub|priv)-key=([^,]+)")
+_SECRET = "TOKEN_PRIV_KEY"
+
+
+def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
+    """The digests, as environment variables. Unreadable files are left out.
+
+    :param on_host: maps a path of the server to one on this host.
+    """
+    variables = {}
+    for name, path in _files(environment).items():
+        with contextlib.suppress(OSError):
+            variables[FILE_DIGEST + name] = _digest(on_host(path), secret=name == _SECRET)
+    return variables
+
+
+def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
+    """The files that have changed since a process with this environment was started."""
+    now = digests(environment, on_host)
+    changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
+    return tuple(dict.fromkeys(path for name, path in _files(environment).items() if FILE_DIGEST + name in changed))
+
+
+def _files(environment: t.Mapping[str, str]) -> dict[str, str]:
+    """Paths from the server's settings, by the name of the digest."""
+    paths = {name: environment[f"ETCD_{name}"] for name in _AUTHORITIES if environment.get(f"ETCD_{name}")}
+    keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
+    return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
+
+
+def _digest(path: str, *, secret: bool) -> str:
+    """A digest of the content; of a secret only of time and size, as a short secret could be guessed from it."""
+    if secret:
+        kept = os.stat(path)
+        content = f"{kept.st_mtime_ns} {kept.st_size}".encode()
+    else:
+        content = read_bytes(path)
+    return hashlib.sha256(content).hexdigest()[:16]

@@ -1,0 +1,269 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A server, or another service of the collection, as a systemd unit."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import shutil
+import string
+import typing as t
+
+from .._core.errors import ServiceError
+from .._core.model import ObservedProcess, ObservedService, RunCommand
+from .._core.settings.envfile import parse
+from .._core.settings.surroundings import STARTER
+from .._core.settings.unit import start_overrides, words_of
+from .._machine import process as _process
+from .._machine.files import read_text, written_at
+from .._machine.reboot import away_until
+from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
+from . import containers as _containers
+from .service import Service, write_text
+
+_COMMAND = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
+
+
+class SystemdService(Service):
+    """The system unit ``NAME.service``. ``root`` is for tests.
+
+    If the unit runs a container engine's client, the main process is that of the container, and if it runs a shell or a
+    script, it is the server below that.
+    """
+
+    _PROPERTIES = (
+        "LoadState",
+        "ActiveState",
+        "SubState",
+        "MainPID",
+        "Job",
+        "NRestarts",
+        "UnitFileState",
+        "NeedDaemonReload",
+        "Environment",
+        "EnvironmentFiles",
+        "ExecStart",
+        "DropInPaths",
+        "FragmentPath",
+    )
+
+    def __init__(self, name: str, run: RunCommand, *, root: str = "/") -> None:
+        self.name = name
+        self._root = root
+        self.path = os.path.join(root, "etc/systemd/system", f"{name}.service")
+        self._unit = f"{name}.service"
+        self._start_mark = os.path.join(root, "run/systemd/units", f"invocation:{self._unit}")
+        self._run = run
+        self._manager_runs = os.path.isdir(os.path.join(root, "run/systemd/system"))
+        self._images: dict[int, str] = {}
+
+    def observed(self) -> ObservedService:
+        """Observe the unit with one call of systemctl, unless its start is queued.
+
+        Without a running systemd, only ``exists`` and ``defined`` are known.
+        """
+        if not self._manager_runs:
+            return ObservedService(name=self.name, exists=os.path.exists(self.path), defined=written_at(self.path))
+        shown = self._show()
+        main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
+        queued_behind = self._queued_behind(shown)
+        engine = self._engine(main_pid)
+        if engine is not None:
+            # The container takes a while to start. It has certainly exited only while systemd waits to restart it.
+            state = "active" if state == "activating" and shown.get("SubState") != "auto-restart" else state
+            main_pid = self._server(engine, main_pid)
+        elif (main_pid or state == "active") and not _process.is_etcd(main_pid):
+            main_pid = _server_in(self._unit, main_pid) or main_pid
+        return ObservedService(
+            name=self.name,
+            exists=shown.get("LoadState", "not-found") != "not-found",
+            enabled=shown.get("UnitFileState") == "enabled",
+            state=state,
+            main_pid=main_pid,
+            restarts=int(shown.get("NRestarts") or 0),
+            defined=written_at(self.path),
+            drop_ins=_drop_ins(shown.get("DropInPaths", "").split()),
+            away=away_until(self.name, self._root),
+            queued=queued_behind is not None,
+            queued_behind=queued_behind or (),
+        )
+
+    def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
+        """Return the units that a queued start waits for, or ``None`` if no start is queued."""
+        if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
+            return None
+        if shown.get("SubState") in ("condition", "start-pre"):
+            return ()
+        if shown.get("ActiveState") not in ("inactive", "failed") and shown.get("SubState") != "auto-restart-queued":
+            return None
+        jobs = start_jobs(self._run)
+        return awaited_units(jobs[self._unit].after, jobs) if self._unit in jobs else None
+
+    def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
+        """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``."""
+        return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
+
+    def observe(self, pid: int) -> ObservedProcess | None:
+        """Observe a main process from ``observed``. The executable of a container is ``IMAGE_ID/etcd``.
+
+        The kernel moves the start of every process when the clock is set. The link that systemd makes at each start
+        keeps the time of then, as the unit's file does.
+        """
+        process = _process.observe(pid)
+        if process is None:
+            return None
+        process = dataclasses.replace(process, started=written_at(self._start_mark, follow=False) or process.started)
+        if pid not in self._images:
+            return process
+        return dataclasses.replace(process, executable=f"{self._images[pid]}/etcd", replaced=False)
+
+    def _engine(self, main_pid: int) -> _containers.Engine | None:
+        """The engine of the unit on disk, or else of the running process, as the unit may have changed since."""
+        runs = " ".join(_process.arguments(main_pid)) if main_pid else ""
+        return _containers.engine_of(self.unit(), self._run) or _containers.engine_of(runs, self._run)
+
+    def _server(self, engine: _containers.Engine, main_pid: int) -> int:
+        container = engine.container(self.name)
+        if container is not None and container.pid:
+            self._images[container.pid] = container.image
+            return container.pid
+        # started by a previous unit without a container
+        return main_pid if main_pid and _process.is_etcd(main_pid) else 0
+
+    def environment(self) -> dict[str, str]:
+        """The settings with which the unit would start a server, also one that is not managed."""
+        shown = self._show() if self._manager_runs else {}
+        variables = dict(word.split("=", 1) for word in words_of(shown.get("Environment", "")) if "=" in word)
+        for file in shown.get("EnvironmentFiles", "").splitlines():
+            variables.update(parse(read_text(file.rpartition(" (")[0])))
+        command = words_of(string.Template(_COMMAND.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables))
+        programs = [os.path.basename(word) for word in command]
+        start = next((number for number, name in enumerate(programs) if _process.PROGRAM.match(name)), len(command))
+        is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # where paths are other ones
+        return _process.settings_of(variables, () if is_contained else command[start + 1 :], "/")
+
+    def unit(self) -> str | None:
+        return read_text(self.path) if os.access(self.path, os.R_OK) else None
+
+    def effective_unit(self) -> tuple[str, str]:
+        """The text of the unit, wherever systemd has found it, and that of its drop-ins."""
+        shown = self._show() if self._manager_runs else {}
+        unit = read_text(shown["FragmentPath"]) if shown.get("FragmentPath") else ""
+        return unit, "\n".join(map(read_text, shown.get("DropInPaths", "").split()))
+
+    def write_unit(self, unit: str | None) -> bool:
+        """Also reloads systemd if a previous run was killed between writing the unit and reloading."""
+        if unit == self.unit():
+            if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
+                self._systemctl("daemon-reload")
+            return False
+        write_text(self.path, unit)
+        if self._manager_runs:
+            self._systemctl("daemon-reload")
+        return True
+
+    def enable(self) -> bool:
+        return self._set_enabled(True)
+
+    def disable(self) -> bool:
+        return self._set_enabled(False)
+
+    def start(self) -> None:
+        """Resets the failure counter first: after a few crashes in a row, systemd refuses to start a unit."""
+        self._begin("start")
+
+    def restart(self) -> None:
+        self._begin("restart")
+
+    def stop(self) -> None:
+        if not self._manager_runs:
+            return
+        code, _out, problem = self._run(["systemctl", "stop", self._unit])
+        if code:
+            observed = self.observed()
+            if observed.exists and (observed.main_pid or observed.state not in {"inactive", "failed"}):
+                raise ServiceError(
+                    f"systemd did not stop {self._unit}: {problem.strip() or f'systemctl exited with {code}'}.",
+                    remedy=f"Check `systemctl status {self._unit}`.",
+                )
+        engine = self._engine(0)
+        if engine is not None:
+            engine.stop(self.name)  # it may have outlived the engine's client
+
+    def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
+        """The server's own lines, or else those of systemd about it: a program that cannot be executed logs nothing."""
+        return self._journal(f"_SYSTEMD_UNIT={self._unit}", since, lines) or self._journal(
+            f"--unit={self._unit}", since, lines
+        )
+
+    def _journal(self, match: str, since: float, lines: int) -> tuple[str, ...]:
+        if shutil.which("journalctl") is None:
+            return ()
+        # In reverse, as --lines would otherwise count from --since.
+        options = ["--output=cat", "--quiet", "--reverse", f"--since=@{since:.6f}", f"--lines={lines}"]
+        code, out, _problem = self._run(["journalctl", match, *options])
+        return tuple(line.rstrip() for line in reversed(out.splitlines()) if line.strip()) if code == 0 else ()
+
+    def _show(self) -> dict[str, str]:
+        out = self._systemctl("show", "--property", ",".join(self._PROPERTIES))
+        shown: dict[str, str] = {}
+        for name, equals, value in (line.partition("=") for line in out.splitlines()):
+            if equals:  # there is a line for each file
+                shown[name] = f"{shown[name]}\n{value}" if name in shown else value
+        return shown
+
+    def _set_enabled(self, wanted: bool) -> bool:
+        """Enable or disable the unit. The reload takes 0.3 s and is only needed while systemd has the unit loaded."""
+        self._require_manager()
+        shown = self._show()
+        if (shown.get("UnitFileState") == "enabled") == wanted:
+            return False
+        is_loaded = shown.get("ActiveState", "inactive") != "inactive"
+        self._systemctl("enable" if wanted else "disable", *([] if is_loaded else ["--no-reload"]))
+        return True
+
+    def _begin(self, verb: str) -> None:
+        self._require_manager()
+        self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
+        self._systemctl(verb, "--no-block")
+
+    def _systemctl(self, verb: str, *options: str) -> str:
+        unit = [] if verb == "daemon-reload" else [self._unit]
+        code, out, problem = self._run(["systemctl", verb, *options, *unit])
+        if code:
+            raise ServiceError(
+                f"systemctl {verb} failed for {self._unit}: {problem.strip() or out.strip() or f'exit code {code}'}.",
+                remedy="Set become: true." if os.geteuid() else f"Check `systemctl status {self._unit}`.",
+            )
+        return out
+
+    def _require_manager(self) -> None:
+        if not self._manager_runs:
+            raise ServiceError(
+                f"{self._unit} cannot be started, as systemd is not running on this machine.",
+                remedy="Use a machine or container that is booted with systemd, or set etcd_deployment to procfile.",
+            )
+
+
+def _server_in(unit: str, main_pid: int) -> int:
+    """The only server that a unit's shells have started, which may have ended since; 0 if there is none, or more.
+
+    A unit whose program is another one, such as k0s, supervisord, cron or a user's systemd, is not there for etcd.
+    """
+    running = [pid for pid in _process.every() if _process.is_etcd(pid) and _process.unit_of(pid) == unit]
+    found = [pid for pid in running if not _process.in_container(pid)]
+    if len(found) != 1:
+        return 0
+    starters = {main_pid, *(pid for pid in _process.above(found[0]) if _process.unit_of(pid) == unit)} - {0}
+    is_for_etcd = all(STARTER.match(os.path.basename(_process.executable(pid))) for pid in starters)
+    return found[0] if is_for_etcd else 0
+
+
+def _drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
+    """The drop-ins that override how the server is started, with what they override."""
+    overrides = {path: start_overrides(read_text(path), lambda name: read_text(name.lstrip("-"))) for path in paths}
+    return {path: words for path, words in overrides.items() if words}

@@ -1,0 +1,159 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find and correct the paths of an instance that root relies on, but that another user can change.
+
+Changing the owner of a file does not make its content trustworthy. So only directories, and binaries that the
+collection cannot obtain itself, are given to root. Other files are written again, reinstalled or moved aside.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import stat
+import tempfile
+import typing as t
+
+from .._core.errors import DataError, Refused
+from .._core.model import UnsafePath
+from .._core.version import Version
+from .._machine.files import changing, list_directory, sync
+from .._machine.trust import UntrustedPath, give_to_root, is_changeable, iter_untrusted
+from .files import COMMAND, CONTAINER, ENVIRONMENT, ETCDCTL, RECORDS, RELEASE, is_untrusted_record
+
+TAKE_OVER, REWRITE, REINSTALL, MOVE_ASIDE, REFUSE = "take-over", "rewrite", "reinstall", "move-aside", "refuse"
+
+_RELEASE_FILES = ("etcd", "etcdctl", "etcdutl", "release.json")
+_GENERATED = (ENVIRONMENT, CONTAINER, RELEASE, COMMAND, ETCDCTL)
+
+
+@dataclasses.dataclass(frozen=True)
+class InstancePaths:
+    """The paths of an instance. ``release_dir`` and ``release`` are ignored unless they are absolute paths.
+
+    ``release`` is the desired release. ``writable`` are the directories in which the server must be able to write.
+    """
+
+    config_dir: str
+    service_user: str
+    release_dir: str = ""
+    release: str = ""
+    writable: tuple[str, ...] = ()
+
+
+def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
+    """Return the directories in which etcd writes. It creates a WAL next to its final path and renames it."""
+    return (data_dir, wal_dir, os.path.dirname(os.path.normpath(wal_dir))) if wal_dir else (data_dir,)
+
+
+def has_trusted_files(release: str) -> bool:
+    """Return whether only root can write the binaries and the manifest of a release. Ignore the directories."""
+    with contextlib.suppress(OSError):
+        return os.geteuid() != 0 or not any(is_changeable(os.path.join(release, name)) for name in _RELEASE_FILES)
+    return False
+
+
+def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
+    """Return what another user can change, parents first. Without root privileges there is nothing to protect."""
+    if os.geteuid() != 0:
+        return ()
+    found: dict[str, UnsafePath] = {}
+    for search in (_search_directories, _search_config_files, _search_binaries):
+        with contextlib.suppress(OSError):  # what root cannot examine, it cannot use either
+            for unsafe in search(paths):
+                found.setdefault(unsafe.path, unsafe)
+    return tuple(found.values())
+
+
+def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]:
+    """Take over directories and binaries, and move untrusted records aside. Return the actions.
+
+    ``Files`` rewrites the generated files, and the module ``release`` reinstalls releases.
+
+    :raises Refused: a path belongs to someone else, or a release has not been reinstalled.
+    :raises DataError: a path cannot be changed.
+    """
+    actions: list[str] = []
+    while True:
+        found = find_unsafe_paths(paths)
+        _refuse_uncorrectable(found, check_mode=check_mode)
+        pending = [unsafe for unsafe in found if unsafe.correction in (TAKE_OVER, MOVE_ASIDE)]
+        if check_mode or not pending:
+            return actions + [_describe(unsafe) for unsafe in pending]
+        # One path at a time: until its parent is corrected, the other user can still replace what was found below.
+        unsafe = pending[0]
+        if _describe(unsafe) in actions:  # the file system ignores owners or modes
+            raise _refusal(unsafe)
+        with changing(unsafe.path, "corrected", DataError):
+            (give_to_root if unsafe.correction == TAKE_OVER else _move_aside)(unsafe.path)
+        actions.append(_describe(unsafe))
+
+
+def _refuse_uncorrectable(found: t.Iterable[UnsafePath], *, check_mode: bool) -> None:
+    for unsafe in found:
+        if unsafe.correction == REFUSE or (unsafe.correction == REINSTALL and not check_mode):
+            raise _refusal(unsafe)
+
+
+def _refusal(unsafe: UnsafePath) -> Refused:
+    return Refused(
+        f"{unsafe.path} {unsafe.reason}, so another user could replace what root reads or runs.",
+        remedy=f"Verify its content, then run `chown -h root: {unsafe.path}` and `chmod go-w {unsafe.path}`.",
+    )
+
+
+def _describe(unsafe: UnsafePath) -> str:
+    if unsafe.correction == TAKE_OVER:
+        return f"make {unsafe.path} writable by root only"
+    return f"move {unsafe.path} aside, as another user could change it"
+
+
+def _move_aside(path: str) -> None:
+    directory, name = os.path.split(path)
+    os.rename(path, os.path.join(tempfile.mkdtemp(prefix="untrusted-", dir=directory), name))
+    sync(directory)
+
+
+def _search_directories(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    for directory in filter(os.path.isabs, (paths.config_dir, paths.release_dir, paths.release)):
+        for untrusted in iter_untrusted(directory):
+            yield _classify(untrusted, directory, paths, TAKE_OVER)
+
+
+def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    for name in list_directory(paths.config_dir):
+        path = os.path.join(paths.config_dir, name)
+        # Whoever owns these entries, their names are the collection's, and their content is never used.
+        if name in _GENERATED and is_changeable(path):
+            yield UnsafePath(path, "can be changed by another user", REWRITE)
+        elif name in RECORDS and is_untrusted_record(path):
+            yield UnsafePath(path, "can be changed by another user", MOVE_ASIDE)
+
+
+def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    if not os.path.isabs(paths.release):
+        return
+    # The place decides, because whoever can change the release can also remove its manifest.
+    parent, version = os.path.split(os.path.normpath(paths.release))
+    is_managed = parent == os.path.normpath(paths.release_dir) and Version.parse_or_none(version) is not None
+    for name in _RELEASE_FILES:
+        path = os.path.join(paths.release, name)
+        for untrusted in iter_untrusted(path):
+            yield _classify(untrusted, path, paths, REINSTALL if is_managed else TAKE_OVER)
+
+
+def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, correction: str) -> UnsafePath:
+    """Decide what happens to a component on the way to ``destination``, which itself gets the ``correction``."""
+    mode = os.lstat(untrusted.path).st_mode
+    is_destination = untrusted.path == os.path.realpath(destination)
+    is_needed_by_server = untrusted.path in map(os.path.realpath, paths.writable)
+    # Root may have opened a parent directory to others on purpose, and a link may lead anywhere.
+    is_ours = untrusted.owner == paths.service_user != "root" or (untrusted.owner == "root" and is_destination)
+    if is_destination and correction == REINSTALL:
+        return UnsafePath(untrusted.path, untrusted.reason, REINSTALL)
+    if not is_ours or is_needed_by_server or stat.S_ISLNK(mode) or mode & stat.S_ISVTX:
+        return UnsafePath(untrusted.path, untrusted.reason, REFUSE)
+    return UnsafePath(untrusted.path, untrusted.reason, TAKE_OVER)

@@ -1,0 +1,301 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Evaluate a domain's SRV records as etcd does, and compare them with the expected ones.
+
+The rules are those of etcd's ``client/pkg/srv``, the same in 3.4 to 3.7. It queries the https and the http service and
+combines the results. Targets that do not resolve are silently ignored. A member finds itself by its advertised URL:
+that and each target are resolved, and the first address (IPv4 before IPv6) and the port are compared. The resulting
+peer URL has the name in the record, not the advertised one.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._core.address import http_parts, ip_of, is_loopback
+from ..._core.errors import InvalidInput
+from .records import Expected, ObservedDomain, ResolvedHost, SrvRecord, services
+
+
+@dataclasses.dataclass(frozen=True)
+class ResolvedRecord:
+    """A record with its scheme and its host's addresses."""
+
+    record: SrvRecord
+    scheme: str
+    host: ResolvedHost
+
+    @property
+    def url(self) -> str:
+        return f"{self.scheme}://{self.record.target}:{self.record.port}"
+
+    @property
+    def socket(self) -> tuple[str, int]:
+        """The address and port that etcd compares. The address is empty if there is none."""
+        return first(self.host.used), self.record.port
+
+
+@dataclasses.dataclass(frozen=True)
+class AdvertisedHost:
+    """The host's own member. ``url`` is its advertised peer URL, ``addresses`` are those to which it resolves here."""
+
+    url: str
+    addresses: tuple[str, ...]
+
+
+def first(addresses: t.Sequence[str]) -> str:
+    """The address that etcd uses if there are several; empty if there is none."""
+    return next((address for address in addresses if ":" not in address), next(iter(addresses), ""))
+
+
+def split_url(url: str) -> tuple[str, str, int]:
+    """Scheme, host and port of a peer URL.
+
+    :raises InvalidInput: it is not valid.
+    """
+    parts = http_parts(url)
+    if parts is None or not parts.hostname or parts.port is None:
+        raise InvalidInput(f"{url} is not a valid peer URL.", remedy="Use https://HOST:PORT or http://HOST:PORT.")
+    return parts.scheme, parts.hostname, parts.port
+
+
+def same_addresses(addresses: t.Iterable[str], others: t.Iterable[str]) -> bool:
+    """Whether both are the same set, regardless of notation."""
+    return {_plain(address) for address in addresses} == {_plain(address) for address in others}
+
+
+def _plain(address: str) -> str:
+    return str(ip_of(address) or address)
+
+
+class Verdict:
+    """What is wrong with the records, also compared with the expected ones, if any.
+
+    ``peer_urls`` are those that etcd would find on this host at present. ``missing`` and ``wrong_addresses`` are names
+    of members, ``unresolved`` are host names, ``wrong_port``, ``wrong_scheme`` and ``surplus`` are URLs. ``problems``
+    and ``notes`` are sentences; notes do not affect ``ok``.
+    """
+
+    def __init__(
+        self, observed: ObservedDomain, expected: t.Sequence[Expected] = (), own: AdvertisedHost | None = None
+    ) -> None:
+        self._observed = observed
+        self._hosts = {host.name.lower(): host for host in observed.hosts}
+        self.servers = self._of_kind("server")
+        self.clients = self._of_kind("client")
+        self.peer_urls = sorted({resolved.url for resolved in self.servers if resolved.host.used})
+        self.client_urls = sorted({resolved.url for resolved in self.clients})
+        self.mixed = len({resolved.scheme for resolved in self.servers}) > 1
+        self.problems: list[str] = []
+        self.notes: list[str] = []
+        self.missing: list[str] = []
+        self.surplus: list[str] = []
+        self.wrong_port: list[str] = []
+        self.wrong_scheme: list[str] = []
+        self.wrong_addresses: list[str] = []
+        self.unresolved: list[str] = []
+        self._check_resolvers()
+        self._check_records(expected)
+        self._check_hosts(expected, split_url(own.url)[1] if own is not None else "")
+        self.own_peer_url = self._check_own_url(own) if own is not None else ""
+        self.problems, self.notes = (list(dict.fromkeys(found)) for found in (self.problems, self.notes))
+        self.ok = not self.problems
+
+    def _of_kind(self, kind: str) -> tuple[ResolvedRecord, ...]:
+        schemes = {service: scheme for scheme, service in services(kind, self._observed.service_name).items()}
+        return tuple(
+            ResolvedRecord(record, schemes[record.service], self._host(record.target))
+            for record in self._observed.records
+            if record.service in schemes
+        )
+
+    def _host(self, name: str) -> ResolvedHost:
+        return self._hosts.get(name.lower(), ResolvedHost(name))
+
+    def _name(self, service: str) -> str:
+        return f"_{service}._tcp.{self._observed.domain}"
+
+    def _check_resolvers(self) -> None:
+        resolvers = self._observed.resolvers
+        if not resolvers:
+            self.problems.append("There is no resolver in /etc/resolv.conf.")
+        for resolver in resolvers:
+            if not resolver.answered:
+                self.notes.append(f"Resolver {resolver.label} does not answer: {resolver.problem}.")
+            elif resolver.problem:
+                self.notes.append(f"Resolver {resolver.label}: {resolver.problem}.")
+        if resolvers and not any(resolver.answered for resolver in resolvers):
+            labels = ", ".join(resolver.label for resolver in resolvers)
+            self.problems.append(f"No resolver answers ({labels}).")
+        if self._observed.in_order:
+            self.notes.extend(
+                f"{difference} It is used if the previous ones fail." for difference in self._observed.differences
+            )
+        else:
+            self.problems.extend(self._observed.differences)
+
+    def _check_records(self, expected: t.Sequence[Expected]) -> None:
+        if not any(resolver.answered for resolver in self._observed.resolvers):
+            return
+        if not self.servers:
+            names = services("server", self._observed.service_name).values()
+            reasons = [f"{peer.label}: {peer.problem}" for peer in self._observed.resolvers if peer.problem]
+            reason = f" ({', '.join(reasons)})" if reasons else ""
+            self.problems.append(f"There is no record of {' nor '.join(map(self._name, names))}{reason}.")
+        if self.mixed:
+            self.problems.append(
+                "There are records for both https and http. etcd combines them, and such servers cannot form a cluster."
+            )
+        if expected:
+            self._compare("server", self.servers, [(peer, peer.scheme, peer.port) for peer in expected])
+            self._compare(
+                "client",
+                self.clients,
+                [(peer, peer.client_scheme, peer.client_port) for peer in expected if peer.client_port is not None],
+            )
+
+    def _compare(
+        self, kind: str, records: t.Sequence[ResolvedRecord], expected: t.Sequence[tuple[Expected, str, int]]
+    ) -> None:
+        """Match records and expected members. Several members may share a host."""
+        if not expected:
+            return
+        names = services(kind, self._observed.service_name)
+        urls = {f"{scheme}://{peer.host}:{port}".lower() for peer, scheme, port in expected}
+        spellings = {resolved.url.lower(): resolved.record.target for resolved in reversed(records)}
+        spare = [resolved for resolved in records if resolved.url.lower() not in urls]
+        for peer, scheme, port in expected:
+            spelling = spellings.get(f"{scheme}://{peer.host}:{port}".lower())
+            if spelling is not None:
+                if kind == "server" and spelling != peer.host:
+                    self.problems.append(
+                        f"The record of {peer.name} has the host name {spelling} instead of {peer.host}. This matters, "
+                        "as etcd derives IDs from it."
+                    )
+                continue
+            resolved = self._nearest(spare, peer.host, scheme, port)
+            if resolved is None:
+                self.missing.append(peer.name)
+                self.problems.append(
+                    f"{peer.name} is missing: {self._name(names[scheme])} has no record for {peer.host}, port {port}."
+                )
+            else:
+                spare.remove(resolved)
+                self._wrong(peer, scheme, port, resolved)
+        for resolved in spare:
+            self.surplus.append(resolved.url)
+            self.problems.append(
+                f"{self._name(resolved.record.service)} has a record for {resolved.record.target}, "
+                f"port {resolved.record.port}, which is not an expected member."
+            )
+
+    @staticmethod
+    def _nearest(spare: t.Sequence[ResolvedRecord], host: str, scheme: str, port: int) -> ResolvedRecord | None:
+        """The most similar record for the member's host: preferably with the same port, then with the same scheme."""
+        of_host = [resolved for resolved in spare if resolved.record.target.lower() == host.lower()]
+        return min(
+            of_host, key=lambda resolved: (resolved.record.port != port, resolved.scheme != scheme), default=None
+        )
+
+    def _wrong(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
+        name = self._name(resolved.record.service)
+        if resolved.record.port != port:
+            self.wrong_port.append(resolved.url)
+            self.problems.append(f"{peer.name} has port {resolved.record.port} in {name} instead of {port}.")
+        if resolved.scheme != scheme:
+            self.wrong_scheme.append(resolved.url)
+            self.problems.append(
+                f"{peer.name} has its record in {name}, which means {resolved.scheme}, but it uses {scheme}."
+            )
+
+    def _check_hosts(self, expected: t.Sequence[Expected], own_host: str) -> None:
+        targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))
+        for target in targets:
+            self._addresses(self._host(target))
+        for peer in expected:
+            host = self._host(peer.host)
+            if not peer.addresses or not host.used or same_addresses(host.used, peer.addresses):
+                continue
+            found, where = host.used, "" if same_addresses(host.used, host.dns) else " on this host"
+            if peer.host.lower() == own_host.lower() and all(map(is_loopback, host.used)):
+                # Debian maps the own name to 127.0.1.1 in /etc/hosts, with which a member still finds itself.
+                found, where = host.dns, " in DNS"
+            if found and not same_addresses(found, peer.addresses):
+                self.wrong_addresses.append(peer.name)
+                self.problems.append(
+                    f"{peer.name}: {peer.host} resolves to {_list(found)}{where} instead of {_list(peer.addresses)}."
+                )
+        by_socket: dict[tuple[str, int], list[str]] = {}
+        for resolved in self.servers:
+            if resolved.host.used:
+                by_socket.setdefault(resolved.socket, []).append(resolved.record.target)
+        for (address, port), names in by_socket.items():
+            if len(set(names)) > 1:
+                self.problems.append(
+                    f"{_list(dict.fromkeys(names))} resolve to the same address and port: {address}, {port}."
+                )
+
+    def _addresses(self, host: ResolvedHost) -> None:
+        if not host.used:
+            self.unresolved.append(host.name)
+        serves = any(resolved.host == host for resolved in self.servers)
+        so = ", so etcd would silently ignore it" if serves else ""
+        if host.system is None:
+            if not host.dns:
+                self.problems.append(f"{host.name} has no address{so}.")
+        elif not host.system:
+            dns = f"DNS has {_list(host.dns)}" if host.dns else "DNS has none either"
+            self.problems.append(
+                f"{host.name} has no address on this host ({host.system_problem or 'not found'}; {dns}){so}."
+            )
+        elif not host.dns:
+            self.notes.append(f"{host.name} only resolves on this host, to {_list(host.system)}, but not in DNS.")
+        elif not same_addresses(host.system, host.dns):
+            self.notes.append(
+                f"{host.name} resolves to {_list(host.system)} on this host, but to {_list(host.dns)} in DNS. Check "
+                "/etc/hosts."
+            )
+        if host.aliases:
+            self.notes.append(
+                f"{host.name} is an alias of {' → '.join(host.aliases)}, which is not allowed for targets of SRV "
+                "records."
+            )
+        family = [address for address in host.used if (":" in address) == (":" in first(host.used))]
+        if len(family) > 1:
+            self.notes.append(
+                f"{host.name} has several addresses, {_list(family)}. "
+                "A member only finds itself by the first one, so their order matters."
+            )
+
+    def _check_own_url(self, own: AdvertisedHost) -> str:
+        """The peer URL that etcd would use for this host. Empty, with a problem, if it would not find itself."""
+        scheme, host, port = split_url(own.url)
+        if not own.addresses:
+            self.problems.append(f"{host}, from this host's advertised URL {own.url}, does not resolve on this host.")
+            return ""
+        matching = [resolved for resolved in self.servers if resolved.socket == (first(own.addresses), port)]
+        right = [resolved for resolved in matching if resolved.scheme == scheme]
+        if right:
+            return right[0].url
+        if matching:
+            self.problems.append(
+                f"This host would not find itself: it advertises {own.url}, but its record is in "
+                f"{self._name(matching[0].record.service)}, which means {matching[0].scheme}."
+            )
+        elif self.servers:
+            records = "; ".join(
+                f"{resolved.record.target} is {first(resolved.host.used) or 'unknown'}, port {resolved.record.port}"
+                for resolved in self.servers
+            )
+            self.problems.append(
+                f"This host would not find itself: it advertises {own.url}, which is {first(own.addresses)}, "
+                f"port {port}, but the records are: {records}."
+            )
+        return ""
+
+
+def _list(names: t.Iterable[str]) -> str:
+    return ", ".join(names)

@@ -1,0 +1,127 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Ask the peer ports of other members for their cluster ID, and whether their cluster has quorum."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import dataclasses
+import functools
+import http.client
+import json
+import socket
+import ssl
+import typing as t
+import urllib.parse
+
+from ..._client.gateway import tls_context
+from ..._client.transport import Connection
+from ..._cluster.fencing import Answer, LocalMember, Peer, is_suspicious
+from ..._core.lineage import CLUSTER_ID
+from ..._machine.waiting import started
+
+_MEMBERS_PATH = "/members"
+# etcd answers this request only after a linearizable read, so the answer proves that the cluster has quorum.
+_QUORUM_PATH = "/downgrade/enabled"
+_CLUSTER_ID_HEADER = "X-Etcd-Cluster-ID"
+_MAX_BODY_BYTES = 1 << 20
+_X509_V_FLAG_NO_CHECK_TIME = 0x200000  # from OpenSSL; Python has no name for it
+
+
+def build_context(connection: Connection) -> ssl.SSLContext:
+    """Build a TLS context that verifies peers as etcd does, except for the validity period of their certificates.
+
+    A machine that returns after a long outage often has a wrong clock.
+
+    :raises InvalidInput: a file cannot be read.
+    """
+    context = tls_context(connection)
+    context.verify_flags |= _X509_V_FLAG_NO_CHECK_TIME
+    return context
+
+
+def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext, seconds: float) -> list[Answer]:
+    """Ask all peers at the same time. Each of the two rounds ends after ``seconds``, even if DNS hangs."""
+    unanswered = [Answer(peer) for peer in peers]
+    answers = _ask_all(functools.partial(_identify, context, seconds), unanswered, seconds)
+    if not any(is_suspicious(member, answer) for answer in answers):
+        return answers
+    return _ask_all(functools.partial(_check_quorum, context, seconds), answers, seconds)
+
+
+def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], seconds: float) -> list[Answer]:
+    """Update the answers in parallel. Keep the previous answer of a peer that takes longer than ``seconds``."""
+    futures = [started(functools.partial(ask, answer)) for answer in answers]
+    concurrent.futures.wait(futures, seconds)
+    return [future.result() if future.done() else answer for future, answer in zip(futures, answers)]
+
+
+def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
+    """Ask a peer for its cluster ID and member list."""
+    try:
+        cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
+        # A member publishes its client URLs through raft, which needs quorum.
+        has_served = any(listed.get("clientURLs") for listed in json.loads(body))
+    except socket.gaierror:
+        return dataclasses.replace(answer, is_unresolved=True)
+    except ssl.SSLCertVerificationError as error:
+        return dataclasses.replace(answer, rejection=f"its certificate is not trusted: {error.verify_message}")
+    except (ssl.SSLError, ConnectionResetError, BrokenPipeError, http.client.HTTPException):
+        return dataclasses.replace(answer, rejection=_diagnose(answer.peer.url, seconds))
+    except OSError:  # nothing listens there, or the host cannot be reached
+        return answer
+    except (ValueError, TypeError, AttributeError, RecursionError):
+        return dataclasses.replace(answer, rejection="it does not answer like the peer port of etcd")
+    return dataclasses.replace(answer, cluster_id=cluster_id, has_served=has_served)
+
+
+def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
+    if answer.cluster_id:
+        with contextlib.suppress(OSError, http.client.HTTPException, ValueError):
+            cluster_id, _body = _get(answer.peer.url, _QUORUM_PATH, context, seconds)
+            return dataclasses.replace(answer, has_quorum=cluster_id == answer.cluster_id)
+    return answer
+
+
+def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[str, bytes]:
+    """Send a GET request, without proxies or redirects. Return the cluster ID and the body of the response.
+
+    :raises ValueError: the response is an error, or has no cluster ID.
+    """
+    parts = urllib.parse.urlsplit(url)
+    connection = http.client.HTTPConnection(parts.netloc, timeout=seconds)
+    if parts.scheme == "https":
+        connection = http.client.HTTPSConnection(parts.netloc, timeout=seconds, context=context)
+    with contextlib.closing(connection):
+        connection.request("GET", path)
+        response = connection.getresponse()
+        cluster_id = response.getheader(_CLUSTER_ID_HEADER, "")
+        if response.status != http.client.OK or not CLUSTER_ID.fullmatch(cluster_id):
+            raise ValueError(f"unexpected response with status {response.status}")
+        return cluster_id, response.read(_MAX_BODY_BYTES)
+
+
+def _diagnose(url: str, seconds: float) -> str:
+    """Find out why a connection was closed. Return an empty string if no server is behind the port.
+
+    A server that is shutting down, and a container engine's proxy without its container, also close connections. Unlike
+    a server that rejects the member, neither takes part in a TLS handshake.
+    """
+    parts = urllib.parse.urlsplit(url)
+    uses_tls = parts.scheme == "https"
+    unverified = tls_context(Connection(validate_certs=False))
+    try:
+        with socket.create_connection((parts.hostname, parts.port or 0), seconds) as plain:
+            unverified.wrap_socket(plain, server_hostname=parts.hostname).close()
+    except ssl.SSLError as error:
+        reason = getattr(error, "reason", None) or ""
+        if isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or "EOF" in reason:
+            return ""
+        if "ALERT" not in reason:
+            return "it does not use TLS" if uses_tls else ""
+    except OSError:
+        return ""
+    return "it rejects the certificate of this member" if uses_tls else "it requires TLS"

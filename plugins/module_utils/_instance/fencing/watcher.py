@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Observe and repair the transient unit ``SERVICE-fence``, which checks a running member every ten seconds."""
+
+from __future__ import annotations
+
+import re
+import shlex
+
+from ..._cluster.fencing import FAILING, MISSING, OUTDATED, RUNNING
+from ..._core.errors import ServiceError
+from ..._core.model import RunCommand
+from ..._machine.process import arguments
+
+_START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILINE)
+
+
+def has_fencing(unit: str | None, service: str) -> bool:
+    """Return whether the unit of a member starts the watcher."""
+    return f"--unit={service}-fence " in (unit or "")
+
+
+def observe_watcher(service: str, run: RunCommand) -> str:
+    """Return the state of the watcher of a running member."""
+    output = run(["systemctl", "show", "--property=ActiveState,SubState,MainPID", f"{service}-fence.service"])[1]
+    shown = dict(line.partition("=")[::2] for line in output.splitlines())
+    if shown.get("ActiveState") not in ("active", "activating"):
+        return MISSING
+    if shown.get("SubState", "").startswith("auto-restart"):
+        return FAILING
+    # Before the host tool, the watcher was a program of its own, which keeps running with the code that it has loaded.
+    command = arguments(int(shown.get("MainPID") or 0))
+    return OUTDATED if "--fence" in command and "/bin/sh" not in command else RUNNING
+
+
+def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None:
+    """Restart an outdated watcher, or start a missing watcher with the command from the member's unit.
+
+    :raises ServiceError: systemd does not start the watcher.
+    """
+    command = ["systemctl", "try-restart", f"{service}-fence.service"]
+    found = _START_COMMAND.search(unit)
+    if state == MISSING and found is not None:
+        command = shlex.split(found.group(1).replace("\\\n", " "))
+    status, _output, error = run(command)
+    if status and observe_watcher(service, run) != RUNNING:
+        raise ServiceError(
+            f"{service}-fence.service was not started: {error.strip()}.",
+            remedy=f"Check `journalctl --unit={service}-fence`.",
+        )

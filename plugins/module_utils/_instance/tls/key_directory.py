@@ -1,0 +1,345 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The directory of the keys and certificates that the collection manages.
+
+    CONFIG/tls/server.key, server.crt    for clients
+    CONFIG/tls/peer.key, peer.crt        for other members
+    CONFIG/tls/ca-DIGEST.crt             trusted authorities for clients
+    CONFIG/tls/peer-ca-DIGEST.crt        trusted authorities for other members
+
+Keys are made here and never leave the host. Root owns the directory and the files, and the service reads the keys
+through its group. An application's directory may belong to the application, so root reaches it through descriptors.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import os
+import shutil
+import signal
+import stat
+import tempfile
+import typing as t
+
+from ..._backup.snapshot.binaries import program_path
+from ..._core.errors import Refused, ServiceError
+from ..._core.model import RunCommand
+from ..._core.settings.certificate_names import is_authority, managed_files
+from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
+from ..._machine.files import changing, list_directory, remove_file, sync, unlinked
+from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
+from ..._machine.service_user import Owner, make_public
+from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
+from .lock_file import locked_directory
+
+
+class KeyDirectory:
+    """A directory with private keys and the certificates for them, all owned by ``owner``.
+
+    Files are named by their paths below it. ``group_reads``: the group may read the keys, too.
+    """
+
+    def __init__(
+        self, path: str, owner: Owner, run: RunCommand, *, group_reads: bool = False, dry: bool = False
+    ) -> None:
+        self._path = path
+        self._owner = owner
+        self._run = run
+        self._key_mode = 0o640 if group_reads else 0o600
+        self._dry = dry
+        self._is_reclaimed = False  # in check mode, the directory only counts as root's
+
+    def reclaim(self, service_user: str) -> list[str]:
+        """Make an instance's directory and its certificate directory writable by root only.
+
+        Returns the directories that the service could write.
+
+        :raises Refused: another user than ``service_user`` can change the path.
+        """
+        directories = [os.path.dirname(os.path.abspath(self._path)), self._path]
+        reclaimed = []
+        with changing(self._path, "given to root"):
+            for directory in directories:
+                untrusted = find_untrusted(directory)
+                if untrusted is None:
+                    continue
+                if not self._dry:
+                    reclaim_directory(directory, service_user)
+                elif untrusted.owner not in (service_user, Owner.current().user) or untrusted.path not in map(
+                    os.path.realpath, directories
+                ):
+                    require_trusted(directory)
+                reclaimed.append(untrusted.path)
+        self._is_reclaimed = True
+        return list(dict.fromkeys(reclaimed))
+
+    def managed_names(self) -> tuple[str, ...]:
+        """Return the files that the collection has written for a member."""
+        return managed_files(list_directory(self._path))
+
+    @contextlib.contextmanager
+    def locked(self, *, create: bool) -> t.Iterator[None]:
+        """Lock the directory against other runs, except in check mode.
+
+        :param create: whether to create the directory if it is missing.
+        :raises Refused: another process did not release the lock in time, or the directory cannot be written.
+        """
+        with contextlib.ExitStack() as stack:
+            if not self._dry and (create or os.path.isdir(self._path)):
+                with changing(self._path, "locked"):
+                    directory = stack.enter_context(self._reached(self._path, create=create))
+                    stack.enter_context(locked_directory(directory, shown_as=self._path))
+            yield
+
+    def refuse_concurrent_changes(self, authorities: t.Collection[str], *, first: bool) -> None:
+        """Check that no other run has changed an instance's directory since this one was planned.
+
+        :param authorities: the files with authorities that were there when the run was planned.
+        :param first: whether the instance had no server then.
+        :raises Refused: there are others now, or there is a server: another run has set it up meanwhile.
+        """
+        present = os.listdir(self._path) if os.path.isdir(self._path) else []
+        others = any(is_authority(name) and name not in authorities for name in present)
+        instance = os.path.dirname(self._path)
+        started = first and any(os.path.exists(os.path.join(instance, name)) for name in (BOOTSTRAP, ENVIRONMENT))
+        if others or started:
+            raise Refused(
+                f"Another run has set up {instance} since this one was planned.", remedy="Run again once it has ended."
+            )
+
+    def correct_access(self, names: t.Iterable[str]) -> list[str]:
+        """Give files their owner and permissions, and return the names of the files that had others.
+
+        A file is replaced by a copy, because its previous owner may still have it open for writing.
+
+        :raises Refused: a file is a link, or may have been put there to get access to it.
+        """
+        changed = []
+        for name in dict.fromkeys(names):
+            if not os.path.lexists(self._file(name)):
+                continue
+            with self._entry(name, "given to its owner") as path, _open_regular(path) as stream:
+                status = os.fstat(stream.fileno())
+                if self._has_access(name, status):
+                    continue
+                self._refuse_disclosure(name, status)
+                changed.append(name)
+                if not self._dry:
+                    self._install(path, stream.read())
+        return changed
+
+    def create_keys(self, names: t.Iterable[str]) -> list[str]:
+        """Create the keys ``NAME.key`` that are missing or empty, and return their names."""
+        missing = [name for name in names if not _has_content(self._file(f"{name}.key"))]
+        for name in [] if self._dry else missing:
+            with self._entry(f"{name}.key", "created", create=True) as path:
+                self._create_key(path)
+        return missing
+
+    def public_keys(self, names: t.Iterable[str]) -> dict[str, str]:
+        """Return the public keys in PEM format, by name.
+
+        :raises ServiceError: a key cannot be read.
+        """
+        public_keys = {}
+        for name in names:
+            try:
+                with self._entry(f"{name}.key", "read") as path, _open_regular(path) as stream:
+                    is_exposed = self._is_exposed(self._file(f"{name}.key"))
+                    public_keys[name] = self._public_key(path_for_children(stream.fileno()) if is_exposed else path)
+            except ServiceError as error:
+                remedy = f"If {self._file(name)}.key is damaged, remove it, and run again to get a new one."
+                raise ServiceError(error.message, remedy=remedy) from None
+        return public_keys
+
+    def read_certificates(self, names: t.Iterable[str]) -> dict[str, str]:
+        """Return the texts of the certificates that exist, by name."""
+        texts_by_name = {}
+        for name in names:
+            if os.path.lexists(self._file(name)):
+                with self._entry(name, "read") as path, _open_regular(path) as stream:
+                    texts_by_name[name] = stream.read().decode("utf-8", "replace")
+        return texts_by_name
+
+    def write(self, files: t.Mapping[str, str]) -> list[str]:
+        """Write each certificate atomically, and return the names of the certificates that were different."""
+        present = self.read_certificates(files)
+        changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
+        for name in [] if self._dry else changed:
+            with self._entry(name, "written", create=True) as path:
+                self._install(path, files[name].encode())
+        return changed
+
+    def remove(self, names: t.Iterable[str]) -> list[str]:
+        """Remove files that are no longer used, and return the names of the files that existed."""
+        present = [name for name in names if os.path.lexists(self._file(name))]
+        for name in present:
+            with self._entry(name, "removed") as path:
+                if not self._dry:
+                    os.unlink(path)
+        return present
+
+    def _is_exposed(self, path: str) -> bool:
+        """Return whether this process is root, and another user can change what ``path`` leads to."""
+        return not self._owner.unprivileged and find_untrusted(path) is not None
+
+    @contextlib.contextmanager
+    def _reached(self, directory: str, *, create: bool) -> t.Iterator[str]:
+        """Yield a path to ``directory`` that no other user can redirect."""
+        if self._owner.unprivileged:
+            if create:
+                make_public(directory)
+            yield directory
+            return
+        try:
+            with pinned_directory(directory, create=create, for_children=True) as pinned:
+                yield pinned
+        except UnsafeLinkError as error:
+            raise Refused(
+                f"{directory} cannot be used: {error.strerror}.",
+                remedy="Remove the link, or use the path of the directory itself.",
+            ) from None
+
+    @contextlib.contextmanager
+    def _entry(self, name: str, done: str, *, create: bool = False) -> t.Iterator[str]:
+        """Yield a path to a file whose directory no other user can redirect, and report errors of the system."""
+        directory, file_name = os.path.split(self._file(name))
+        with changing(self._file(name), done), self._reached(directory, create=create) as reached:
+            yield os.path.join(reached, file_name)
+
+    def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
+        """Refuse to open someone else's private file to new readers if another user controls the path.
+
+        That user can move the file or its directory here, without being able to read it.
+        """
+        if self._is_reclaimed or self._owner.missing() or not self._is_exposed(os.path.dirname(self._file(name))):
+            return
+        uid, gid = self._owner.ids()
+        is_owners_file = uid != 0 and status.st_uid == uid
+        if is_owners_file or status.st_mode & stat.S_IROTH:
+            return
+        mode = self._mode(name)
+        group_could_read = status.st_gid == gid and status.st_mode & stat.S_IRGRP
+        has_new_readers = uid != 0 or mode & stat.S_IROTH or (mode & stat.S_IRGRP and not group_could_read)
+        if not has_new_readers:
+            return
+        raise Refused(
+            f"{self._file(name)} belongs to the user {Owner.of(status).user}, and another user can change its "
+            "directory, so it may be the file of another application.",
+            remedy="If it is this application's file, remove it, and run again to get a new one.",
+        )
+
+    def _create_key(self, path: str) -> None:
+        private = f"{path}.new"  # a directory in which no other user can place a link
+        shutil.rmtree(private, ignore_errors=True)
+        os.mkdir(private, 0o700)
+        try:
+            with self._reached_private(private) as directory:
+                key = os.path.join(directory, "key")
+                if self._openssl:
+                    curve = ["-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"]
+                    self._call([self._openssl, "genpkey", *curve, "-out", key])
+                else:
+                    kind = ["-q", "-t", "ecdsa", "-b", "256", "-m", "PKCS8"]
+                    self._call([self._ssh_keygen, *kind, "-N", "", "-C", "", "-f", key])
+                self._public_key(key)  # on a full disk, openssl writes an empty file without an error
+                with _open_regular(key) as stream:
+                    self._give_access(stream.fileno(), self._key_mode)
+                os.replace(key, path)
+        finally:
+            shutil.rmtree(private, ignore_errors=True)
+        sync(os.path.dirname(path))
+
+    @contextlib.contextmanager
+    def _reached_private(self, directory: str) -> t.Iterator[str]:
+        """Yield a path to a directory that was just created, after verifying that nobody has replaced it."""
+        if self._owner.unprivileged:
+            yield directory
+            return
+        descriptor = unlinked(directory, os.O_RDONLY | os.O_DIRECTORY)
+        try:
+            status = os.fstat(descriptor)
+            if status.st_uid != os.geteuid() or status.st_mode & 0o077 or os.listdir(descriptor):
+                raise OSError(errno.EEXIST, "its temporary directory was replaced")
+            yield path_for_children(descriptor)
+        finally:
+            os.close(descriptor)
+
+    def _public_key(self, path: str) -> str:
+        if self._openssl:
+            return self._call([self._openssl, "pkey", "-in", path, "-pubout"])
+        return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
+
+    def _mode(self, name: str) -> int:
+        return self._key_mode if name.endswith(".key") else 0o644
+
+    def _has_access(self, name: str, status: os.stat_result) -> bool:
+        if stat.S_IMODE(status.st_mode) != self._mode(name):
+            return False
+        return self._owner.unprivileged or (
+            not self._owner.missing() and (status.st_uid, status.st_gid) == self._owner.ids()
+        )
+
+    def _install(self, path: str, content: bytes) -> None:
+        """Replace a file atomically. It has its owner and mode before it appears, since etcd may read it at once."""
+        directory, name = os.path.split(path)
+        descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
+        try:
+            with open(descriptor, "wb") as stream:
+                stream.write(content)
+                stream.flush()
+                self._give_access(descriptor, self._mode(name))
+            os.replace(temporary, path)
+        except OSError:
+            remove_file(temporary)
+            raise
+        sync(directory)
+
+    def _give_access(self, descriptor: int, mode: int) -> None:
+        if not self._owner.unprivileged:
+            os.fchown(descriptor, *self._owner.ids())
+        os.fchmod(descriptor, mode)
+        os.fsync(descriptor)
+
+    @property
+    def _openssl(self) -> str:
+        return program_path("openssl")
+
+    @property
+    def _ssh_keygen(self) -> str:
+        program = program_path("ssh-keygen")
+        if not program:
+            raise Refused(
+                "There is neither openssl nor ssh-keygen to create private keys with.", remedy="Install openssl."
+            )
+        return program
+
+    def _call(self, command: list[str]) -> str:
+        code, out, err = self._run(command)
+        if code < 0:
+            raise ServiceError(
+                f"{command[0]} was ended by signal {-code} ({signal.strsignal(-code)}).",
+                remedy="Check that the host has free memory, and run again.",
+            )
+        if code != 0:
+            raise ServiceError(f"{command[0]} failed: {(err or out).strip() or f'exit code {code}'}.")
+        return out
+
+    def _file(self, name: str) -> str:
+        return os.path.join(self._path, name)
+
+
+@contextlib.contextmanager
+def _open_regular(path: str) -> t.Iterator[t.BinaryIO]:
+    """Open a regular file for reading, without following a link or waiting for a named pipe."""
+    with open(path, "rb", opener=unlinked) as stream:
+        if not stat.S_ISREG(os.fstat(stream.fileno()).st_mode):
+            raise OSError(errno.EINVAL, "it is not a regular file")
+        yield stream
+
+
+def _has_content(path: str) -> bool:
+    return os.path.exists(path) and os.path.getsize(path) > 0

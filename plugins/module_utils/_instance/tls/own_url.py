@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Choose a URL of a host's own server for which its certificate is valid."""
+
+from __future__ import annotations
+
+import os
+import re
+import ssl
+import typing as t
+import urllib.parse
+
+from ..._client.transport import local_url
+from ..._core.address import bracketed, host_of, ip_of
+
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
+_IP_ADDRESS_TAG = 0x87  # the DER tag of an IP address among the subject alternative names, RFC 5280
+_MAX_FILE_BYTES = 65536
+
+
+def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> str:
+    """Replace the local URL of a server by its advertised URL if its certificate lacks the local address.
+
+    Public and company CAs do not sign loopback addresses, and many sign no IP address at all.
+
+    :param on_host: returns the path on this host for a path in the settings.
+    """
+    certificate = settings.get("ETCD_CERT_FILE", "")
+    if (
+        not certificate
+        or endpoint != local_url(settings)
+        or not _lacks_address(on_host(certificate), host_of(endpoint))
+    ):
+        return endpoint
+    urls = [url.strip().rstrip("/") for url in settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")]
+    advertised = [url for url in urls if url.startswith("https:") and host_of(url) not in ("0.0.0.0", "::")]
+    peer_host = host_of(settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").partition(",")[0])
+    # Unlike the name of a load balancer, the host of the peer URL always leads to this member.
+    own_url = min(advertised, key=lambda url: host_of(url) != peer_host, default="")
+    if own_url and not settings.get("ETCD_LISTEN_CLIENT_HTTP_URLS"):
+        return own_url
+    host = host_of(own_url) if own_url else peer_host
+    return f"https://{bracketed(host)}:{urllib.parse.urlsplit(endpoint).port}" if host else endpoint
+
+
+def _lacks_address(path: str, address: str) -> bool:
+    """Return whether the first certificate in a PEM file is not valid for an IP address. False if it is unreadable."""
+    ip = ip_of(address)
+    try:
+        with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:  # never wait for a named pipe
+            found = _CERTIFICATE.search((file.read(_MAX_FILE_BYTES) or b"").decode("latin-1"))
+        if ip is None or found is None:
+            return False
+        encoded = ssl.PEM_cert_to_DER_cert(found.group())
+    except (OSError, ValueError):
+        return False
+    # Python has no public parser for certificates. This only chooses a URL, which TLS verifies afterwards.
+    return bytes([_IP_ADDRESS_TAG, len(ip.packed)]) + ip.packed not in encoded

@@ -1,0 +1,162 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which ports the firewall of this machine does not open, if ufw or firewalld manages it."""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import ipaddress
+import os
+import re
+import typing as t
+
+from .._core.model import ObservedFirewall, ObservedZone
+from .files import read_text
+from .system import usable_addresses
+
+# --- The zones of firewalld, and those of this machine's addresses ---
+#
+# Reads the configuration of firewalld and NetworkManager, as ``firewall-cmd`` takes longer than the whole
+# observation.
+
+# NetworkManager assigns zones, too: firewall-cmd stores them there for its interfaces.
+_CONNECTIONS = (
+    ("etc/sysconfig/network-scripts/ifcfg-*", "DEVICE", "ZONE"),
+    ("etc/NetworkManager/system-connections/*.nmconnection", "interface-name", "zone"),
+    ("run/NetworkManager/system-connections/*.nmconnection", "interface-name", "zone"),
+)
+
+
+def default_zone(root: str) -> str:
+    """The zone of interfaces without an assigned one."""
+    match = re.search(
+        r"^DefaultZone=(\S+)", read_text(os.path.join(root, "etc/firewalld/firewalld.conf")), re.MULTILINE
+    )
+    return match.group(1) if match else "public"
+
+
+def definition(zone: str, root: str) -> str:
+    """The XML of a zone."""
+    paths = (os.path.join(root, path, f"firewalld/zones/{zone}.xml") for path in ("etc", "usr/lib"))
+    return next(filter(None, map(read_text, paths)), "")
+
+
+def assigned_addresses(root: str) -> dict[str, list[str]]:
+    """The addresses of this machine by zone, without those in the default zone.
+
+    A zone for a network that an address is in counts, since other members are probably in that network, too.
+    """
+    sources, interfaces = _assignments(root)
+    addresses_by_zone: dict[str, list[str]] = {}
+    if sources or interfaces:
+        for address in usable_addresses(root):
+            networks = [network for network in sources if ipaddress.ip_address(address) in network]
+            zone = sources[networks[0]] if networks else interfaces.get(_interface_of(address, root), "")
+            if zone and zone != default_zone(root):
+                addresses_by_zone.setdefault(zone, []).append(address)
+    return addresses_by_zone
+
+
+_Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
+
+
+def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
+    """The zones that are assigned to networks and to interfaces."""
+    sources: dict[_Network, str] = {}
+    interfaces: dict[str, str] = {}
+    for path in sorted(glob.glob(os.path.join(root, "etc/firewalld/zones/*.xml"))):
+        zone, text = os.path.basename(path)[: -len(".xml")], read_text(path)
+        interfaces.update(dict.fromkeys(re.findall(r'<interface name="([^"]+)"', text), zone))
+        for source in re.findall(r'<source address="([^"]+)"', text):
+            with contextlib.suppress(ValueError):  # firewalld ignores it, too
+                sources[ipaddress.ip_network(source, strict=False)] = zone
+    for pattern, interface_key, zone_key in _CONNECTIONS:
+        for path in glob.glob(os.path.join(root, pattern)):
+            values = dict(re.findall(r"^([\w-]+)=[\"']?([^\"'\s]*)", read_text(path), re.MULTILINE))
+            if values.get(zone_key):
+                interfaces[values.get(interface_key, "")] = values[zone_key]
+    return sources, interfaces
+
+
+def _interface_of(address: str, root: str) -> str:
+    """The interface with this address, for IPv4 by the route to its network; empty if it is not found."""
+    ip = ipaddress.ip_address(address)
+    if ip.version == 6:
+        lines = read_text(os.path.join(root, "proc/net/if_inet6")).splitlines()
+        return next((line.split()[5] for line in lines if int(line.split()[0], 16) == int(ip)), "")
+    routes = []
+    for line in read_text(os.path.join(root, "proc/net/route")).splitlines()[1:]:
+        interface, destination, gateway, *_flags, mask = line.split()[:8]
+        network, bits = (int.from_bytes(bytes.fromhex(word), "little") for word in (destination, mask))
+        if int(gateway, 16) == 0 and int(ip) & bits == network:
+            routes.append((bits, interface))
+    return max(routes, default=(0, ""))[1]
+
+
+# --- Which ports the firewall of this machine does not open, if ufw or firewalld manages it ---
+#
+# Reads their configuration, since their commands take longer than the whole observation.
+
+_SERVICES = {"etcd-client": "2379", "etcd-server": "2380", "dns": "53"}
+_EVERY = range(1 << 16)
+# systemd keeps this link while the service is active
+_FIREWALLD = "run/systemd/units/invocation:firewalld.service"
+# ufw keeps each rule in a comment: ### tuple ### allow tcp 2379,2380 0.0.0.0/0 any 0.0.0.0/0 in
+_UFW_RULE = re.compile(r"^### tuple ### (?:allow|limit)\S* (?:tcp|any) (\S+) .* in(?:_|$| comment=)", re.MULTILINE)
+
+
+def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | None:
+    """The active firewall, with those of the TCP ``ports`` that it does not open; ``None`` if there is none.
+
+    A port counts as open if any rule allows it, even for some addresses only.
+    """
+
+    def read(path: str) -> str:
+        return read_text(os.path.join(root, path))
+
+    def closed_in(zone: str) -> tuple[int, ...]:
+        return _closed(ports, _opened_by_firewalld(definition(zone, root)))
+
+    if re.search(r"^ENABLED=\W?yes", read("etc/ufw/ufw.conf"), re.MULTILINE | re.IGNORECASE):
+        return ObservedFirewall("ufw", _closed(ports, _opened_by_ufw(read("etc/ufw/user.rules"))))
+    if not os.path.lexists(os.path.join(root, _FIREWALLD)):
+        return None
+    zones = assigned_addresses(root)
+    return ObservedFirewall(
+        "firewalld",
+        closed_in(default_zone(root)),
+        tuple(ObservedZone(name, tuple(addresses), closed_in(name)) for name, addresses in zones.items()),
+    )
+
+
+def _closed(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[int, ...]:
+    return tuple(port for port in ports if not any(port in some for some in opened))
+
+
+def _opened_by_ufw(rules: str) -> list[range]:
+    return [_range(part) for ports in _UFW_RULE.findall(rules) for part in ports.split(",")]
+
+
+def _opened_by_firewalld(zone: str) -> list[range]:
+    """What a zone opens: ``<port port="2379-2380" protocol="tcp"/>``, or a service."""
+    elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
+    if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
+        return [_EVERY]
+    ports = [
+        attributes.get("port", "")
+        for tag, attributes in elements
+        if tag == "port" and attributes.get("protocol") == "tcp"
+    ]
+    services = [_SERVICES.get(attributes.get("name", ""), "") for tag, attributes in elements if tag == "service"]
+    return [_range(port) for port in ports + services]
+
+
+def _range(text: str) -> range:
+    """``2379``, ``2379:2380``, ``2379-2380`` or ``any``."""
+    numbers = [int(number) for number in re.findall(r"\d+", text)]
+    if text == "any":
+        return _EVERY
+    return range(numbers[0], numbers[-1] + 1) if numbers else range(0)

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lock a directory against other runs, in a way that other users cannot block.
+
+Every user who can read a directory can ``flock`` it. So root locks a file in a private directory instead.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import re
+import time
+import typing as t
+
+from .files import PAUSE, held, list_directory, read_text
+
+LOCK_DIRECTORY = "/run/quorum.etcd-locks"
+
+
+@contextlib.contextmanager
+def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[None]:
+    """Lock an existing directory, waiting up to ``limit`` seconds or forever. The lock ends with the process.
+
+    A process without root privileges has no private place that all of its runs agree on, and locks the directory.
+
+    :raises BlockingIOError: another run still holds the lock.
+    :raises OSError: the lock cannot be taken.
+    """
+    if os.geteuid() != 0:
+        with held(directory, limit=limit):
+            yield
+        return
+    deadline = None if limit is None else time.monotonic() + limit
+    with contextlib.ExitStack() as stack:
+        descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+        stack.callback(os.close, descriptor)
+        status = os.fstat(descriptor)
+        os.makedirs(LOCK_DIRECTORY, 0o700, exist_ok=True)
+        stack.enter_context(held(os.path.join(LOCK_DIRECTORY, f"{status.st_dev}-{status.st_ino}"), limit=limit))
+        # Earlier releases of the collection lock only the directory itself.
+        while not _try_lock(descriptor):
+            if not _is_locked_by_root(status):
+                _try_lock(descriptor)  # the holder may just have ended
+                break
+            if deadline is not None and time.monotonic() >= deadline:
+                raise BlockingIOError(f"{directory} is locked")
+            time.sleep(PAUSE)
+        try:
+            yield
+        finally:
+            fcntl.flock(descriptor, fcntl.LOCK_UN)  # before the private lock, so that the next run gets both
+
+
+def _try_lock(descriptor: int) -> bool:
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+def _is_locked_by_root(directory: os.stat_result) -> bool:
+    """Return whether a process with the real user ID 0 holds a lock on the directory."""
+    for pid in filter(str.isdigit, list_directory("/proc")):
+        if not re.search(r"(?m)^Uid:\s+0\s", read_text(f"/proc/{pid}/status")):
+            continue
+        for number in list_directory(f"/proc/{pid}/fdinfo"):
+            if re.search(r"(?m)^lock:.*FLOCK", read_text(f"/proc/{pid}/fdinfo/{number}")):
+                with contextlib.suppress(OSError):  # the process has ended
+                    if os.path.samestat(os.stat(f"/proc/{pid}/fd/{number}"), directory):
+                        return True
+    return False

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What SELinux and fapolicyd go by when this machine starts a server."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import typing as t
+
+from .._core.model import ObservedPolicy
+from .files import existing_directory, list_directory, read_text
+
+_ENFORCE = "sys/fs/selinux/enforce"
+# systemd keeps this link while the service is active
+_FAPOLICYD = "run/systemd/units/invocation:fapolicyd.service"
+_LABEL = "security.selinux"
+_SHOWN = 3
+# The engines relabel these for no container, and many services use them.
+_SHARED = ("/home", "/media", "/opt", "/srv")
+
+
+def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
+    """``None`` if there is neither. ``programs`` may be missing: a new one gets the label of the directory above it.
+
+    ``log_dir`` is that of a container, else empty.
+    """
+    enforce = read_text(os.path.join(root, _ENFORCE)).strip()
+    trusts = os.path.lexists(os.path.join(root, _FAPOLICYD))
+    if not enforce and not trusts:
+        return None
+    labels = {}
+    for program in programs if enforce == "1" else ():
+        path = program if os.path.exists(program) else existing_directory(program)
+        with contextlib.suppress(OSError, IndexError):  # a file system without labels
+            labels[path] = os.getxattr(path, _LABEL).decode().rstrip("\0").split(":")[2]
+    return ObservedPolicy(labels, _beside(data_dir, log_dir) if enforce else (), trusts)
+
+
+def _beside(data_dir: str, log_dir: str) -> tuple[str, ...]:
+    """Some of what the directory above the log has besides this server's data; nothing if the log is in the data."""
+    above, log = os.path.split(log_dir.rstrip("/"))
+    if above in ("", "/") or f"{log_dir}/".startswith(f"{data_dir.rstrip('/')}/"):
+        return ()
+    if above in _SHARED:
+        return (above,)
+    data = os.path.relpath(data_dir, above).split("/")[0]
+    own = re.compile(rf"lost\+found|\.aside-.*|({re.escape(data)}|{re.escape(log)})(\..*)?")
+    return tuple(name for name in list_directory(above) if not own.fullmatch(name))[:_SHOWN]

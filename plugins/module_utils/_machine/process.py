@@ -1,0 +1,377 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Running processes, read from ``/proc``.
+
+``root`` is for tests with a recorded ``/proc``. If a process has exited or belongs to another user, functions return an
+empty value instead of raising an error.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+import ipaddress
+import os
+import re
+import sys
+import time
+import typing as t
+from urllib.parse import urlsplit
+
+from .._core.address import ip_of, is_loopback, shown
+from .._core.model import Listener, ObservedProcess
+from .._core.settings.environment import redact
+from .._core.settings.flags import is_proxy, parse_flags
+from .config_file_exchange import read_settings
+from .files import list_directory, read_bytes
+
+_LISTENING = "0A"
+_END = 0.1  # seconds in which a process that has let its files go closes its sockets
+DELETED = " (deleted)"
+_PASSWORD_FLAG = re.compile("-+discovery-password")
+_PASSWORD = re.compile(r"(?s)(?<=^-discovery-password=).+|(?<=^--discovery-password=).+")
+_CONFIG_FILE = "ETCD_CONFIG_FILE"
+PROGRAM = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
+_PROXY_COMMANDS = {"gateway", "grpc-proxy"}
+_PROXIES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
+
+
+class Stat(t.NamedTuple):
+    """From ``/proc/PID/stat``. ``ticks`` is the start time in clock ticks since boot, which with the PID is unique.
+
+    ``loaded`` is false during ``execve`` and once the process has released its memory.
+    """
+
+    parent: int
+    state: str
+    ticks: int
+    loaded: bool
+
+    @property
+    def alive(self) -> bool:
+        """Whether it is neither a zombie nor dead."""
+        return self.state not in "ZX"
+
+
+def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
+    """Observe an etcd process; ``None`` if it has exited or is not etcd.
+
+    ``executable`` and ``environment`` are empty if this user may not read them. ``environment`` includes settings from
+    flags or the configuration file. ``started`` is in seconds since the epoch, accurate to a second, as the kernel's
+    time of boot is.
+    """
+    if not is_etcd(pid, root=root):
+        return None
+    # During execve and once it exits, it has no environment and arguments. What is read in between is complete.
+    status = stat(pid, root=root)
+    if status is None or not status.alive or not (status.loaded or environment(pid, root=root)):
+        return None
+    settings = _settings(pid, root)
+    path = executable(pid, root=root)
+    words = arguments(pid, root=root)
+    if not words:
+        return None
+    return ObservedProcess(
+        pid=pid,
+        executable=path[: -len(DELETED)] if path.endswith(DELETED) else path,
+        environment=redact(settings),
+        started=_boot_time(root) + status.ticks / os.sysconf("SC_CLK_TCK"),
+        replaced=path.endswith(DELETED),
+        arguments=_without_secrets(words[1:]),
+        proxy=_proxy(environment(pid, root=root), settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")),
+    )
+
+
+def _proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
+    """The HTTP proxy that the server uses for other members, without its password; empty if none.
+
+    Assumes that the others are on the same machine, or in the same network or domain.
+    """
+    proxy = next((variables[name] for name in _PROXIES if variables.get(name)), "")
+    host = ""
+    with contextlib.suppress(ValueError):
+        host = urlsplit(own_urls.split(",", maxsplit=1)[0]).hostname or ""
+    direct = is_loopback(host) or _spares_neighbours(variables.get("NO_PROXY") or variables.get("no_proxy", ""), host)
+    return "" if direct else shown(proxy)
+
+
+def _spares_neighbours(no_proxy: str, host: str) -> bool:
+    """Whether ``NO_PROXY`` includes the network or domain of ``host``. An entry for the host alone does not count."""
+    ip = ip_of(host)
+    for entry in no_proxy.lower().replace(" ", "").split(","):
+        if entry == "*":
+            return True
+        if ip is None:
+            if entry and host.endswith("." + entry.lstrip("*.")):
+                return True
+        elif "/" in entry:
+            with contextlib.suppress(ValueError):
+                if ip in ipaddress.ip_network(entry, strict=False):
+                    return True
+    return False
+
+
+def _settings(pid: int, root: str) -> dict[str, str]:
+    """All settings of an etcd process, by the names of their variables."""
+    words, start = arguments(pid, root=root)[1:], directory(pid, root=root)
+    return settings_of(environment(pid, root=root), words, start, f"{root}/{pid}/root")
+
+
+def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: str, inside: str = "") -> dict[str, str]:
+    """Return the settings of an etcd with these variables and arguments, by variable name.
+
+    :param start: its working directory.
+    :param inside: its root directory: in a container, a file may be another one than that of its name on the host.
+    :raises DataError: the configuration file needs PyYAML, see ``config_file_exchange``.
+    """
+    settings = {k: v for k, v in variables.items() if k.startswith(("ETCD_", "QUORUM_"))}
+    settings.update(parse_flags(words))
+    path = settings.get(_CONFIG_FILE)
+    if not path:
+        return settings
+    path = os.path.join(start, path)
+    content = _read(f"{inside}{path}") or _read(path)
+    return {**read_settings(content, path), _CONFIG_FILE: settings[_CONFIG_FILE]}
+
+
+def is_etcd(pid: int, *, root: str = "/proc") -> bool:
+    """Whether its program, or if that is unreadable its first argument, is ``etcd``, maybe with a version."""
+    path = executable(pid, root=root)
+    if not path:
+        path = "".join(arguments(pid, root=root)[:1])
+    return PROGRAM.match(os.path.basename(path[: -len(DELETED)] if path.endswith(DELETED) else path)) is not None
+
+
+def servers(*, root: str = "/proc") -> dict[int, str]:
+    """The etcd servers on this machine, by process, each with its systemd service (``etcd.service``); empty for those
+    that run in none, and those in containers. Proxies are no servers.
+    """
+    return {
+        pid: "" if in_container(pid, root=root) else unit_of(pid, root=root)
+        for pid in every(root=root)
+        if is_etcd(pid, root=root) and not _is_proxy(pid, root)
+    }
+
+
+def _is_proxy(pid: int, root: str) -> bool:
+    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy."""
+    if not _PROXY_COMMANDS.isdisjoint(arguments(pid, root=root)[1:2]):
+        return True
+    # Only members have a WAL. Checking that first avoids a request to the controller for another instance's file.
+    has_wal = any(path.endswith(".wal") for path in files(pid, root=root))
+    return not has_wal and is_proxy(_settings(pid, root))
+
+
+def in_container(pid: int, *, root: str = "/proc") -> bool:
+    """Whether a process has another root directory than this one."""
+    try:
+        return not os.path.samefile(f"{root}/{pid}/root", "/")
+    except OSError:
+        return False
+
+
+def outputs(pid: int, *, root: str = "/proc") -> tuple[str, str]:
+    """Where the links to its standard output and standard error lead."""
+    return _link(f"{root}/{pid}/fd/1"), _link(f"{root}/{pid}/fd/2")
+
+
+def package_of(program: str, *, root: str = "/") -> str:
+    """Debian's package with this program of etcd; empty if there is none. People also copy releases to its place."""
+    for path in sorted(glob.glob(os.path.join(root, "var/lib/dpkg/info/etcd*.list"))):
+        if program.encode() in _read(path).splitlines():
+            return os.path.basename(path)[: -len(".list")]
+    return ""
+
+
+def has_own_network(pid: int, *, root: str = "/proc") -> bool:
+    """Whether a process has other addresses and ports than this one. False if it belongs to another user."""
+    return _link(f"{root}/{pid}/ns/net") not in ("", _link(f"{root}/self/ns/net"))
+
+
+def every(*, root: str = "/proc") -> list[int]:
+    """All process IDs, ascending."""
+    return sorted(int(name) for name in list_directory(root) if name.isdigit())
+
+
+def sockets_of(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int]]:
+    """The addresses and ports that sockets of these protocols serve in this process's network namespace, by the links
+    that their processes have.
+    """
+    sockets = {}
+    for protocol in protocols:
+        for line in (_read(f"{root}/net/{protocol}") + _read(f"{root}/net/{protocol}6")).decode().splitlines():
+            words = line.split()
+            if words[0] != "sl" and (words[3] == _LISTENING or protocol == "udp"):
+                host, _colon, port = words[1].partition(":")
+                sockets[f"socket:[{words[9]}]"] = (_address(host), int(port, 16))
+    return sockets
+
+
+def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
+    """All processes that accept TCP connections in this process's network namespace.
+
+    Some may end meanwhile, as a member without its data does again and again. Their sockets do not count.
+    """
+    sockets = sockets_of("tcp", root=root)
+    owners: dict[str, int] = {}
+    for pid in every(root=root) if sockets else ():
+        for inode in files(pid, root=root):
+            if inode in sockets:
+                owners.setdefault(inode, pid)
+    found = {
+        inode: Listener(address, port, owners.get(inode, 0), *_named(owners.get(inode, 0), root))
+        for inode, (address, port) in sockets.items()
+    }
+    unnamed = [inode for inode, listener in found.items() if not listener.program]
+    if unnamed:
+        time.sleep(_END)
+        left = sockets_of("tcp", root=root)
+        found = {inode: listener for inode, listener in found.items() if inode in left or inode not in unnamed}
+    return tuple(found.values())
+
+
+def has_log_open(pid: int, *, root: str = "/proc") -> bool:
+    """Whether a member's process has a log open that still exists, wherever it is now.
+
+    True if its files cannot be read.
+    """
+    paths = files(pid, root=root)
+    return not paths or any(path.endswith(".wal") for path in paths)
+
+
+def below(pid: int, *, root: str = "/proc") -> list[int]:
+    """The descendants of ``pid``, nearest first."""
+    children: dict[int, list[int]] = {}
+    for other in every(root=root):
+        status = stat(other, root=root)
+        if status is not None:
+            children.setdefault(status.parent, []).append(other)
+    reached: list[int] = []
+    waiting = children.get(pid, [])
+    while waiting:
+        reached += waiting
+        waiting = [child for parent in waiting for child in children.get(parent, [])]
+    return reached
+
+
+def above(pid: int, *, root: str = "/proc") -> list[int]:
+    """The ancestors of ``pid``, nearest first."""
+    status = stat(pid, root=root)
+    return [status.parent, *above(status.parent, root=root)] if status is not None and status.parent else []
+
+
+def unit_of(pid: int, *, root: str = "/proc") -> str:
+    """The systemd service that a process belongs to, such as ``etcd.service``; empty if it belongs to none."""
+    unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
+    return unit.group(1) if unit else ""
+
+
+def companions(pid: int, *, root: str = "/proc") -> list[str]:
+    """The programs that the systemd service of a process runs beside it, and not to start it."""
+    unit, own = unit_of(pid, root=root), {pid, *above(pid, root=root), *below(pid, root=root)}
+    others = [other for other in every(root=root) if unit and other not in own and unit_of(other, root=root) == unit]
+    return sorted({words[0] for other in others for words in [arguments(other, root=root)] if words})
+
+
+def stat(pid: int, *, root: str = "/proc") -> Stat | None:
+    """Parent, state and start time of a process; ``None`` if it has exited."""
+    # The name in parentheses may contain spaces and parentheses.
+    words = _read(f"{root}/{pid}/stat").rpartition(b")")[2].split()
+    try:
+        return Stat(parent=int(words[1]), state=words[0].decode(), ticks=int(words[19]), loaded=words[23] != b"0")
+    except (IndexError, ValueError):
+        return None
+
+
+def arguments(pid: int, *, root: str = "/proc") -> tuple[str, ...]:
+    """The command line with the program's name; empty for kernel threads and zombies."""
+    text = _read(f"{root}/{pid}/cmdline").decode(errors="replace")
+    return tuple(text.rstrip("\0").split("\0")) if text else ()
+
+
+def environment(pid: int, *, root: str = "/proc") -> dict[str, str]:
+    """The environment with which it was started, including secrets."""
+    text = _read(f"{root}/{pid}/environ").decode(errors="replace")
+    return dict(pair.split("=", 1) for pair in text.split("\0") if "=" in pair)
+
+
+def executable(pid: int, *, root: str = "/proc") -> str:
+    """The resolved path of its program, with the suffix `` (deleted)`` if the file has been removed.
+
+    The kernel keeps the suffix for one that was put back, see ``package_guard``.
+    """
+    path = _link(f"{root}/{pid}/exe")
+    with contextlib.suppress(OSError):
+        if path.endswith(DELETED) and os.path.samefile(f"{root}/{pid}/exe", path[: -len(DELETED)]):
+            return path[: -len(DELETED)]
+    return path
+
+
+def directory(pid: int, *, root: str = "/proc") -> str:
+    """The working directory."""
+    return _link(f"{root}/{pid}/cwd")
+
+
+def data_of(process: ObservedProcess) -> tuple[str, str | None]:
+    """The data directory of a running server, and that of its WAL if it is separate, whatever has set it up."""
+    settings, start = process.environment, directory(process.pid) or "/"
+    path = settings.get("ETCD_DATA_DIR") or f"{settings.get('ETCD_NAME') or 'default'}.etcd"
+    return absolute(start, path, settings.get("ETCD_WAL_DIR", ""))
+
+
+def absolute(start: str, path: str, wal: str) -> tuple[str, str | None]:
+    """Both directories of a server that was started in the first one. The WAL may be in the data."""
+    return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
+
+
+def _address(digits: str) -> str:
+    """Parse an address of the kernel's tables: words of 32 bits in the machine's byte order."""
+    words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
+    return str(ipaddress.ip_address(b"".join(words)))
+
+
+def _named(pid: int, root: str) -> tuple[str, str]:
+    """The name and the systemd unit of a process."""
+    if not pid:
+        return "", ""
+    return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), unit_of(pid, root=root)
+
+
+def files(pid: int, *, root: str = "/proc") -> list[str]:
+    """Where the links to its open files and sockets lead."""
+    return [_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
+
+
+def booted(*, root: str = "/proc") -> float:
+    """When this machine or container has booted (epoch)."""
+    init = stat(1, root=root)
+    return _boot_time(root) + (init.ticks / os.sysconf("SC_CLK_TCK") if init is not None else 0.0)
+
+
+def _boot_time(root: str) -> float:
+    match = re.search(rb"^btime (\d+)", _read(f"{root}/stat"), re.MULTILINE)
+    return float(match.group(1)) if match is not None else 0.0
+
+
+def _without_secrets(words: t.Sequence[str]) -> tuple[str, ...]:
+    """The arguments, with ``***`` for the password, which may be one of its own."""
+    return tuple(
+        "***" if _PASSWORD_FLAG.fullmatch(before) else _PASSWORD.sub("***", word)
+        for before, word in zip(("", *words), words)
+    )
+
+
+def _read(path: str) -> bytes:
+    try:
+        return read_bytes(path)
+    except OSError:
+        return b""
+
+
+def _link(path: str) -> str:
+    try:
+        return os.readlink(path)
+    except OSError:
+        return ""

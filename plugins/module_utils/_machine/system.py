@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Addresses, architecture, distribution and service manager of the machine.
+
+Takes milliseconds, unlike gathering facts.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import re
+import socket
+import typing as t
+
+from .._core.address import is_loopback
+from .._core.model import ObservedSystem, RunCommand
+from .._core.settings.envfile import parse
+from .files import read_text
+from .process import servers
+from .reboot import boot_id, pid_namespace, reboot_reasons
+
+# The names in etcd's releases.
+_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm", "i386": "386", "i686": "386"}
+# Ansible's names for the families, by the IDs of os-release.
+_FAMILIES = {  # the others name one of these in ID_LIKE
+    "debian": "Debian",
+    "rhel": "RedHat",
+    "fedora": "RedHat",
+    "ol": "RedHat",
+    "suse": "Suse",
+    "sles": "Suse",
+    "arch": "Archlinux",
+    "alpine": "Alpine",
+    "gentoo": "Gentoo",
+}
+# Addresses reserved for documentation, which use the default route. Nothing is sent to them.
+_ELSEWHERE = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8::1"))
+_GLOBAL_SCOPE = "00"
+# Of the kernel's interface for programs: not in Python's module socket, and in /proc/net/if_inet6.
+_ADDRESS_PREFERENCES, _PREFER_STABLE = 72, 2
+_TEMPORARY = 1
+
+
+def observe(*, root: str = "/") -> ObservedSystem:
+    """Observe this machine. ``architecture`` is named as in etcd's releases, ``distribution`` is os-release's ID."""
+    release = _os_release(root)
+    names = [release.get("ID", ""), *release.get("ID_LIKE", "").split()]
+    kernel = os.uname()
+    os_family = next((_FAMILIES[name] for name in names if name in _FAMILIES), "")
+    addresses, temporary = usable_addresses(root), temporary_addresses(root)
+    return ObservedSystem(
+        hostname=kernel.nodename,
+        default_address=_default_address([address for address in addresses if address not in temporary]),
+        addresses=addresses,
+        architecture=_ARCHITECTURES.get(kernel.machine, kernel.machine),
+        os_family=os_family,
+        distribution=release.get("ID", ""),
+        distribution_version=release.get("VERSION_ID", ""),
+        service_manager="systemd" if os.path.isdir(os.path.join(root, "run/systemd/system")) else "",
+        uid=os.geteuid(),
+        own_names=_own_names(root),
+        temporary=temporary,
+        boot_id=boot_id(root),
+        pid_namespace=pid_namespace(),
+        reboot=reboot_reasons(os_family, kernel.release, root),
+        servers={str(pid): unit for pid, unit in servers(root=os.path.join(root, "proc")).items()},
+    )
+
+
+def package_version(name: str, run: RunCommand) -> str:
+    """The upstream version of a package that apt would install; empty if unknown."""
+    # A shell returns an exit code if there is no apt, instead of an exception.
+    command = ["/bin/sh", "-c", 'exec "$0" "$@"', "apt-cache", "policy", name]
+    _code, out, _problem = run(command, environ_update={"LC_ALL": "C"})
+    match = re.search(r"^ *Candidate: (?:\d+:)?(\d+\.\d+\.\d+)", out, re.MULTILINE)
+    return match.group(1) if match is not None else ""
+
+
+def _default_address(addresses: t.Sequence[str]) -> str:
+    sources = (_source_address(family, elsewhere) for family, elsewhere in _ELSEWHERE)
+    return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")
+
+
+def _source_address(family: socket.AddressFamily, destination: str) -> str:
+    """The source address of packets to ``destination``. Connecting a UDP socket sends nothing."""
+    try:
+        with socket.socket(family, socket.SOCK_DGRAM) as probe:
+            if family == socket.AF_INET6:
+                probe.setsockopt(socket.IPPROTO_IPV6, _ADDRESS_PREFERENCES, _PREFER_STABLE)
+            probe.connect((destination, 9))
+            source = str(probe.getsockname()[0])
+    except OSError:
+        return ""
+    address = ipaddress.ip_address(source.partition("%")[0])
+    return "" if address.is_loopback or address.is_unspecified or address.is_link_local else source
+
+
+def usable_addresses(root: str) -> tuple[str, ...]:
+    """All addresses of this machine that other hosts could use, IPv4 first."""
+    assigned: set[ipaddress.IPv4Address | ipaddress.IPv6Address] = set()
+    # The routing trie has the type of each address in the line below it.
+    for address in re.findall(r"\|-- (\S+)\n\s+/32 host LOCAL", read_text(os.path.join(root, "proc/net/fib_trie"))):
+        assigned.add(ipaddress.IPv4Address(address))
+    assigned.update(address for address, _flags in _ipv6_addresses(root))
+    usable = [address for address in assigned if not address.is_loopback]
+    return tuple(str(address) for address in sorted(usable, key=lambda address: (address.version, int(address))))
+
+
+def temporary_addresses(root: str) -> tuple[str, ...]:
+    """The addresses of IPv6's privacy extensions, each of which expires after some days."""
+    return tuple(sorted(str(address) for address, flags in _ipv6_addresses(root) if flags & _TEMPORARY))
+
+
+def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
+    """The global addresses, with the kernel's flags."""
+    for line in read_text(os.path.join(root, "proc/net/if_inet6")).splitlines():
+        digits, _index, _prefix, scope, flags = line.split()[:5]
+        if scope == _GLOBAL_SCOPE:
+            yield ipaddress.IPv6Address(int(digits, 16)), int(flags, 16)
+
+
+def _own_names(root: str) -> tuple[str, ...]:
+    host_names: set[str] = set()
+    for line in read_text(os.path.join(root, "etc/hosts")).splitlines():
+        address, *names = line.partition("#")[0].split() or [""]
+        if is_loopback(address):
+            host_names.update(name.lower().rstrip(".") for name in names if not is_loopback(name))
+    return tuple(sorted(host_names))
+
+
+def _os_release(root: str) -> dict[str, str]:
+    paths = (os.path.join(root, path) for path in ("etc/os-release", "usr/lib/os-release"))
+    return parse(next(filter(None, map(read_text, paths)), ""))

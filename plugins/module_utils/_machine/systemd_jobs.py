@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read systemd's job queue: whether the start of a unit is queued, and what it waits for."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from .._core.model import RunCommand
+
+_STARTS = ("start", "restart", "try-restart", "reload-or-start")
+_AFTER = re.compile(r"^After=(.*)$", re.MULTILINE)
+
+
+class Job(t.NamedTuple):
+    """A job that starts a unit. ``after`` are the units that the unit is ordered after."""
+
+    is_running: bool
+    after: frozenset[str] = frozenset()
+
+
+def start_jobs(run: RunCommand) -> dict[str, Job]:
+    """Return the jobs that start a unit, by the name of the unit."""
+    listed = run(["systemctl", "list-jobs", "--no-legend", "--full"])[1]
+    rows = [row for row in map(str.split, listed.splitlines()) if len(row) == 4 and row[2] in _STARTS]
+    orders = _ordered_after([unit for _id, unit, _type, _state in rows], run)
+    return {unit: Job(state == "running", after) for (_id, unit, _type, state), after in zip(rows, orders)}
+
+
+def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tuple[str, ...]:
+    """Return the units whose jobs a start of ``unit`` would wait for.
+
+    ``desired_unit`` is the text of a unit file that will be installed before the start.
+    """
+    jobs = start_jobs(run)
+    if not jobs:
+        return ()
+    desired = {name for line in _AFTER.findall(desired_unit) for name in line.split()}
+    return awaited_units(desired | _ordered_after([unit], run)[0], jobs)
+
+
+def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple[str, ...]:
+    """Return the units in ``after`` that have a job, followed by the running jobs that these units wait for."""
+    direct = sorted(after & jobs.keys())
+    reached, todo = set(direct), list(direct)
+    while todo:
+        job = jobs[todo.pop()]
+        earlier = set() if job.is_running else (job.after & jobs.keys()) - reached
+        reached |= earlier
+        todo += earlier
+    return (*direct, *sorted(unit for unit in reached.difference(direct) if jobs[unit].is_running))
+
+
+def queued_text(units: t.Sequence[str]) -> str:
+    """Describe what a queued start waits for."""
+    return ", ".join(units) or "the commands that its unit runs first (ExecStartPre)"
+
+
+def _ordered_after(units: t.Sequence[str], run: RunCommand) -> list[frozenset[str]]:
+    """Return the property ``After`` of each unit."""
+    shown = run(["systemctl", "show", "--property", "After", "--", *units])[1] if units else ""
+    found = [frozenset(line.split()) for line in _AFTER.findall(shown)]
+    return found if len(found) == len(units) else [frozenset() for _unit in units]

@@ -1,0 +1,216 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide whether root can rely on a path, which it can only if no other user is able to change what the path leads to.
+
+A module that does not run as root trusts its own user as well.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import errno
+import grp
+import os
+import pwd
+import stat
+import sys
+import typing as t
+
+from .._core.errors import Refused
+
+_MAX_SYMLINKS = 40  # the limit of Linux
+# Debian gives /usr/local to the group staff, and documents that its members are equivalent to root.
+_ROOT_GROUPS = ("root", "staff")
+_ACL_ATTRIBUTE = "system.posix_acl_access"
+_GROUP_ACCESS, _OTHERS_ACCESS = 0o050, 0o005
+_NOBODY_ID = 65534
+# The new session has no controlling terminal, and the alarm outlasts exec.
+_RUN_AS = """\
+import os, signal, sys
+os.setsid()
+os.chdir("/")
+os.setgroups([])
+os.setgid(int(sys.argv[2]))
+os.setuid(int(sys.argv[1]))
+signal.alarm(30)
+os.execve(sys.argv[3], sys.argv[3:], {"PATH": "/usr/bin:/bin"})
+"""
+
+
+@dataclasses.dataclass(frozen=True)
+class UntrustedPath:
+    """A component of a path that another user can change. ``reason`` completes a sentence that begins with ``path``."""
+
+    path: str
+    owner: str
+    reason: str
+
+
+def find_untrusted(path: str) -> UntrustedPath | None:
+    """Return the first component of ``path`` that another user can change, following symbolic links.
+
+    The search ends at a component that does not exist yet, so check the path again after creating it.
+
+    :raises OSError: a component cannot be examined.
+    """
+    return next(iter_untrusted(path), None)
+
+
+def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
+    """Yield each component of ``path`` that another user can change, parents first.
+
+    :raises OSError: a component cannot be examined.
+    """
+    directory, remaining, links = "/", _split(os.path.abspath(path)), 0
+    while remaining:
+        current = os.path.normpath(os.path.join(directory, remaining.pop(0)))
+        try:
+            status = os.lstat(current)
+        except FileNotFoundError:
+            return
+        reason = _find_weakness(current, status, is_last=not remaining)
+        if reason:
+            yield UntrustedPath(current, user_name(status.st_uid), reason)
+        if stat.S_ISLNK(status.st_mode):
+            links += 1
+            if links > _MAX_SYMLINKS:
+                raise OSError(errno.ELOOP, os.strerror(errno.ELOOP), path)
+            target = os.readlink(current)
+            directory = "/" if os.path.isabs(target) else directory
+            remaining[:0] = _split(target)
+        else:
+            directory = current
+
+
+def is_changeable(path: str) -> bool:
+    """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
+
+    :raises OSError: the entry exists, but cannot be examined.
+    """
+    try:
+        return bool(_find_weakness(path, os.lstat(path), is_last=True))
+    except FileNotFoundError:
+        return False
+
+
+def require_trusted(path: str) -> None:
+    """Verify that no other user can change what ``path`` leads to.
+
+    :raises Refused: another user can.
+    :raises OSError: a component cannot be examined.
+    """
+    untrusted = find_untrusted(path)
+    if untrusted is not None:
+        raise Refused(
+            f"{untrusted.path} {untrusted.reason}, so another user could replace what root uses in {path}.",
+            remedy=f"Run `chown root: {untrusted.path}` and `chmod go-w {untrusted.path}`, or choose another "
+            "directory.",
+        )
+
+
+def privilege_drop_for(binary: str) -> list[str]:
+    """Return the prefix for a short command that runs ``binary``; an empty list if root can trust the binary.
+
+    The prefix runs the command as the user who controls the binary, or as ``nobody`` if several users do.
+    """
+    if os.geteuid() != 0:
+        return []
+    uid = gid = _NOBODY_ID
+    with contextlib.suppress(OSError, KeyError):
+        untrusted = find_untrusted(binary)
+        # In a sticky directory, another user could still create a binary that is missing now.
+        if untrusted is None and os.path.exists(binary):
+            return []
+        if untrusted is not None and untrusted.owner != user_name(0):
+            uid, gid = pwd.getpwnam(untrusted.owner)[2:4]
+    return [sys.executable, "-I", "-S", "-c", _RUN_AS, str(uid), str(gid)]
+
+
+def reclaim_directory(path: str, service_user: str) -> None:
+    """Make a directory writable by root only, if it belongs to root or to the user of the service.
+
+    The service user keeps read access through its primary group.
+
+    :raises Refused: the directory belongs to someone else, or another user can change a directory above it.
+    :raises OSError: the directory cannot be changed.
+    """
+    untrusted = find_untrusted(path)
+    is_own = untrusted is not None and untrusted.owner in (service_user, user_name(os.geteuid()))
+    if untrusted is not None and is_own and untrusted.path == os.path.realpath(path):
+        # A sticky directory, such as /tmp, is shared on purpose.
+        is_shared = os.stat(untrusted.path).st_mode & stat.S_ISVTX
+        if not is_shared:
+            give_to_root(untrusted.path)
+    require_trusted(path)
+
+
+def give_to_root(path: str) -> None:
+    """Make a directory or binary writable by root only. The caller must have verified its parents.
+
+    The former owner can still read and search or execute it. If necessary, it gets the owner's primary group for that.
+
+    :raises OSError: the path cannot be changed.
+    """
+    status = os.stat(path)
+    mode = stat.S_IMODE(status.st_mode) & ~(stat.S_IWGRP | stat.S_IWOTH)
+    if not stat.S_ISDIR(status.st_mode):
+        mode &= ~(stat.S_ISUID | stat.S_ISGID)
+    if status.st_uid != os.geteuid():
+        user = pwd.getpwuid(status.st_uid)
+        is_in_group = status.st_gid in os.getgrouplist(user.pw_name, user.pw_gid)
+        needed = _GROUP_ACCESS if is_in_group else _OTHERS_ACCESS
+        if mode & needed == needed:
+            os.chown(path, os.geteuid(), -1)
+        else:
+            # The mode comes first: an interrupted run must not leave the former owner without access.
+            os.chown(path, -1, user.pw_gid)
+            mode |= _GROUP_ACCESS
+            os.chmod(path, mode)
+            os.chown(path, os.geteuid(), -1)
+    os.chmod(path, mode)
+
+
+def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
+    """Return why another user can change this component, or an empty string."""
+    if status.st_uid not in (0, os.geteuid()):
+        return f"belongs to the user {user_name(status.st_uid)}"
+    # In a sticky directory, only the owner of an entry can replace it, and the next component has its own check.
+    protects_entries = bool(status.st_mode & stat.S_ISVTX) and not is_last
+    if stat.S_ISLNK(status.st_mode) or protects_entries:
+        return ""
+    if status.st_mode & stat.S_IWOTH:
+        return "is writable by all users"
+    if status.st_mode & stat.S_IWGRP:
+        # With an ACL, the group bits are the mask for the users and groups that the ACL names.
+        if _has_acl(path):
+            return "has an ACL that allows writing"
+        group = _group_name(status.st_gid)
+        if group not in _ROOT_GROUPS and status.st_gid != os.getegid():
+            return f"is writable by the group {group}"
+    return ""
+
+
+def _has_acl(path: str) -> bool:
+    with contextlib.suppress(OSError):  # the file system has no extended attributes
+        return _ACL_ATTRIBUTE in os.listxattr(path)
+    return False
+
+
+def _split(path: str) -> list[str]:
+    return [name for name in path.split("/") if name not in ("", ".")]
+
+
+def user_name(uid: int) -> str:
+    """Return the name of a user, or the ID if the user has no name."""
+    with contextlib.suppress(KeyError):
+        return pwd.getpwuid(uid).pw_name
+    return str(uid)
+
+
+def _group_name(gid: int) -> str:
+    with contextlib.suppress(KeyError):
+        return grp.getgrgid(gid).gr_name
+    return str(gid)

@@ -1,0 +1,115 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Work that takes long goes on in a process of its own, while its module returns and says how far it is.
+
+Whoever asks next gets the outcome through a socket without a file, which ends with the process.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import secrets
+import socket
+import struct
+import time
+import traceback
+import typing as t
+
+from .._core.errors import QuorumError
+from .._machine.waiting import Waiting
+
+OPTIONS = {"return_after": {"type": "float", "default": 0.0}, "job": {"type": "str"}}
+"""Those of such a module; documented in the fragment ``_module_support/background``."""
+
+_KEPT = 600.0  # seconds for which the outcome waits: the run may have been killed
+_RETRY_SECONDS = 0.1
+
+Result = t.Dict[str, t.Any]
+
+
+def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], params: t.Mapping[str, t.Any]) -> Result:
+    """The result of ``work``, or after ``return_after`` seconds the ``job`` to ask for, and how far it is.
+
+    :raises QuorumError: as ``work`` does, or its process was ended.
+    """
+    if not params["return_after"]:
+        return work()
+    job = params["job"] or _start(work)
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(params["return_after"])
+        try:
+            _connect(connection, job, params["return_after"])
+            if not _is_own(connection):
+                raise ConnectionRefusedError
+            outcome = json.loads(b"".join(iter(lambda: connection.recv(1 << 16), b"")))
+            connection.sendall(b"!")
+        except socket.timeout:
+            return {"waiting": True, "job": job, "progress": how_far()}
+        except (OSError, ValueError):
+            raise QuorumError("The process that did this in the background was ended.", remedy="Run again.") from None
+    if "result" in outcome:
+        return t.cast("Result", outcome["result"])
+    raise QuorumError(outcome["message"], remedy=outcome["remedy"], **outcome["details"])
+
+
+def _connect(connection: socket.socket, job: str, seconds: float) -> None:
+    """Connect to the process of a job.
+
+    The process accepts no connections while it works, so earlier calls fill its backlog. A full backlog proves that the
+    process is alive.
+
+    :raises socket.timeout: the backlog is still full after ``seconds``.
+    :raises OSError: the process has ended.
+    """
+    waiting = Waiting(job, time.monotonic(), seconds)
+    while not waiting.is_over(time.monotonic()):
+        with contextlib.suppress(BlockingIOError):
+            connection.connect(f"\0{job}")
+            return
+        time.sleep(min(_RETRY_SECONDS, seconds))
+    raise socket.timeout
+
+
+def _start(work: t.Callable[[], Result]) -> str:
+    job = f"quorum.etcd-{secrets.token_hex(8)}"
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(f"\0{job}")
+        listener.listen()
+        if not os.fork():
+            try:
+                _carry_out(work, listener)
+            finally:
+                os._exit(0)
+    return job
+
+
+def _carry_out(work: t.Callable[[], Result], listener: socket.socket) -> None:
+    os.setsid()
+    nowhere = os.open(os.devnull, os.O_RDWR)
+    for stream in range(3):  # Ansible waits until nobody has these any more
+        os.dup2(nowhere, stream)
+    try:
+        outcome: Result = {"result": work()}
+    except QuorumError as error:
+        outcome = {"message": error.message, "remedy": error.remedy, "details": error.details}
+    except Exception as error:  # noqa: BLE001 - the module shows it
+        outcome = {"message": repr(error), "remedy": "", "details": {"exception": traceback.format_exc()}}
+    listener.settimeout(_KEPT)
+    is_delivered = False
+    while not is_delivered:
+        connection = listener.accept()[0]
+        with connection, contextlib.suppress(OSError):  # who has asked before is gone
+            if _is_own(connection):
+                connection.sendall(json.dumps(outcome).encode())
+                connection.shutdown(socket.SHUT_WR)
+                is_delivered = bool(connection.recv(1))
+
+
+def _is_own(connection: socket.socket) -> bool:
+    """Whether a process of the same user is at the other end."""
+    _pid, user, _group = struct.unpack("3i", connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))
+    return bool(user == os.geteuid())

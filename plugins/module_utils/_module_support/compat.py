@@ -1,0 +1,44 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The undocumented parts of ``AnsibleModule`` that the modules use.
+
+For the controller, see ``plugin_utils/_ansible/compat``.
+
+Ansible masks the value of a ``no_log`` option wherever the same characters occur. With the password ``app``, the key
+``/apps/apple`` becomes ``/********s/********le``. There is no documented way to hide only the option itself.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+try:
+    from ansible.module_utils.secrets import register_secrets  # type: ignore[import-not-found]
+except ImportError:  # before ansible-core 2.22
+    register_secrets = None
+
+
+def mask(module: t.Any, secrets: t.Collection[str]) -> None:
+    """Mask strings that are only a part of an option, such as the password in a URL."""
+    if register_secrets is None:
+        module.no_log_values.update(secrets)
+    else:
+        register_secrets(secrets)
+
+
+def unmask_in_result(module: t.Any, values: t.Iterable[str]) -> None:
+    """Keep ansible-core before 2.22 from replacing these values in the result."""
+    if register_secrets is None:
+        module.no_log_values.difference_update(values)
+
+
+def unmask_in_output(module: t.Any, values: t.Iterable[str]) -> None:
+    """Keep ansible-core 2.22 and newer from replacing these values in all later output of the run.
+
+    Values that the controller already knows as secrets, such as those from a vault, stay masked.
+    """
+    pending = getattr(getattr(module, "_new_secrets", None), "_new_secrets", None)
+    if isinstance(pending, set):
+        pending.difference_update(value.strip() for value in values)

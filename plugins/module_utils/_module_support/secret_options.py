@@ -1,0 +1,64 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Hide the secret options of a module without garbling its result."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .compat import unmask_in_output, unmask_in_result
+
+_HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"  # as Ansible shows it
+# Options that mix secrets with ordinary values, such as the URL of a repository, or that are only hidden for their
+# size. No result contains their secrets. Other dictionaries stay masked, as their values may be in a server's log.
+_MIXED_OPTIONS = ("restic", "files", "host_tool")
+# A password of this length does not occur in a key or a message by chance.
+_DISTINCT_PASSWORD_LENGTH = 12
+
+
+def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
+    """Stop masking the letters of passwords, and return the ``invocation`` with which the module must then exit.
+
+    No result of this collection contains a password, except in the ``invocation`` that Ansible would add.
+    """
+    secrets: list[tuple[str, t.Any]] = []
+    shown = _replace_secrets(module.argument_spec, module.params, secrets)
+    passwords, mixed, masked = set(), set(), set()
+    for name, secret in secrets:
+        values = set(map(str, _values_in(secret)))
+        if name in _MIXED_OPTIONS:
+            mixed |= values
+        elif isinstance(secret, (dict, list)):
+            masked |= values
+        else:
+            passwords |= values
+    unmask_in_result(module, (passwords | mixed) - masked)
+    short = {password for password in passwords if len(password) < _DISTINCT_PASSWORD_LENGTH}
+    unmask_in_output(module, (short | mixed) - masked - (passwords - short))
+    return {"invocation": {"module_args": shown}} if secrets else {}
+
+
+def _values_in(secret: t.Any) -> t.Iterable[t.Any]:
+    if isinstance(secret, dict):
+        return secret.values()
+    return secret if isinstance(secret, list) else [secret]
+
+
+def _replace_secrets(
+    specs: t.Mapping[str, t.Mapping[str, t.Any]], options: t.Mapping[str, t.Any], secrets: list[tuple[str, t.Any]]
+) -> dict[str, t.Any]:
+    """Return the options and suboptions with a placeholder for each secret, and add the secrets to ``secrets``."""
+    spec_by_name = {alias: spec for name, spec in specs.items() for alias in (name, *spec.get("aliases", ()))}
+    shown = dict(options)
+    for name, value in options.items():
+        spec = spec_by_name.get(name, {})
+        if value and spec.get("no_log"):
+            secrets.append((name, value))
+            shown[name] = _HIDDEN
+        elif value and spec.get("options"):
+            entries = value if isinstance(value, list) else [value]
+            replaced = [_replace_secrets(spec["options"], entry, secrets) for entry in entries]
+            shown[name] = replaced if isinstance(value, list) else replaced[0]
+    return shown

@@ -1,0 +1,159 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The service of an instance whose server may still run in a container of another tool."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+
+from .._core.errors import DataError
+from .._core.model import Keeper, ObservedProcess, ObservedService, RunCommand
+from .._core.settings.flags import with_absolute_paths
+from .._deployment.files import Files
+from .._deployment.relocation import interrupted_origin
+from .._deployment.service import Service
+from .._deployment.systemd import SystemdService
+from .._machine import process as _process
+from .server_process import read_surroundings, with_host_paths
+from .static_pods import is_back
+from .supervisor_search import idle_keeper, keeper_of, kept_server
+from .supervisors import Keepers
+
+
+class AdoptableService(Service):
+    """Combines the instance's systemd unit with the keeper that runs the server until the unit takes over.
+
+    A server in a container counts as the main process. It is found by its data, which an adoption may move from
+    ``former_data_dir`` to ``data_dir``.
+    """
+
+    def __init__(
+        self, systemd: SystemdService, run: RunCommand, data_dir: str, files: Files, *, former_data_dir: str = ""
+    ) -> None:
+        self.name = systemd.name
+        self.path = systemd.path
+        self._systemd = systemd
+        self._keepers = Keepers(systemd, run)
+        self._run = run
+        self._data_dirs = tuple(filter(None, (data_dir, former_data_dir)))
+        self._files = files
+        self._keeper_by_pid: dict[int, Keeper | None] = {}
+        self._surroundings_by_pid: dict[int, dict[str, tuple[str, ...]]] = {}
+
+    def observed(self) -> ObservedService:
+        """Observe the unit, and any keeper that runs the server or may start it."""
+        unit_state = self._systemd.observed()
+        return self._with_former_keeper(unit_state) if self._files.is_managed() else self._with_keeper(unit_state)
+
+    def observe(self, pid: int) -> ObservedProcess | None:
+        """Observe a main process from ``observed``. A process in a container gets the paths of this host."""
+        process, keeper = self._systemd.observe(pid), self._keeper_by_pid.get(pid)
+        if process is None:
+            return None
+        if not self._files.is_managed():
+            if pid not in self._surroundings_by_pid:
+                unit, drop_ins = self._systemd.effective_unit()
+                self._surroundings_by_pid[pid] = read_surroundings(pid, keeper, unit, drop_ins, self._run)
+            settings = with_absolute_paths(process.environment, _process.directory(pid) or "/")
+            process = dataclasses.replace(process, environment=settings, surroundings=self._surroundings_by_pid[pid])
+        return process if keeper is None else with_host_paths(process, keeper)
+
+    def write_unit(self, unit: str | None) -> bool:
+        """Write or remove the unit. If a package has a unit of the same name, that unit stays enabled."""
+        was_enabled = unit is None and self._systemd.unit() is not None and self._systemd.disable()
+        changed = self._systemd.write_unit(unit)
+        if was_enabled and self._systemd.observed().exists:
+            self._systemd.enable()
+        return changed
+
+    def pause(self) -> None:
+        """Stop the server, but let its keeper start the server again later."""
+        observed = self.observed()
+        self._systemd.stop()
+        keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper
+        if keeper is not None and not keeper.unit:
+            self._keepers.pause(keeper, observed.main_pid)
+
+    def stop(self) -> None:
+        """Stop the unit, and stop for good any server that runs in a container or is about to start there."""
+        self._systemd.stop()
+        observed = self.observed()
+        keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper or self._returning_keeper()
+        if keeper is not None:
+            self._keepers.stop(keeper, observed.main_pid)
+
+    # The keeper has no part in the following operations.
+
+    def unit(self) -> str | None:
+        return self._systemd.unit()
+
+    def environment(self) -> dict[str, str]:
+        return self._systemd.environment()
+
+    def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
+        return self._systemd.blocking_units(desired_unit)
+
+    def enable(self) -> bool:
+        return self._systemd.enable()
+
+    def disable(self) -> bool:
+        return self._systemd.disable()
+
+    def start(self) -> None:
+        self._systemd.start()
+
+    def restart(self) -> None:
+        self._systemd.restart()
+
+    def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
+        return self._systemd.log(since=since, lines=lines)
+
+    def _with_keeper(self, observed: ObservedService) -> ObservedService:
+        """Add the keeper of a server that is not adopted yet. Another tool's unit may only wait for a container."""
+        if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
+            return observed
+        origin = interrupted_origin(self._files)  # the data may be back there
+        pid = kept_server([*self._data_dirs, *([origin.data] if origin is not None else [])])
+        if pid and pid not in self._keeper_by_pid:
+            self._keeper_by_pid[pid] = keeper_of(pid, self.name, self._run)
+        if self._keeper_by_pid.get(pid) is not None:
+            return dataclasses.replace(observed, main_pid=pid, state="active")
+        if self._returning_keeper() is not None and observed.state != "failed":
+            return dataclasses.replace(observed, main_pid=0, state="activating")
+        return dataclasses.replace(observed, keeper=self._idle_keeper)
+
+    def _with_former_keeper(self, observed: ObservedService) -> ObservedService:
+        """Add the former keeper of an adopted server, if the former tool has set the keeper up again.
+
+        kubeadm writes the manifest again, and the kubelet may be faster at boot. kubespray writes its unit.
+        """
+        keeper = self._former_keeper()
+        has_manifest = keeper is not None and is_back(keeper)
+        if keeper is None or (_process.is_etcd(observed.main_pid) and not has_manifest):
+            return observed
+        pid = kept_server(self._data_dirs)
+        if pid and _process.has_log_open(pid):  # not a server that fails because the unit's server has the ports
+            present = keeper if has_manifest else keeper_of(pid, self.name, self._run)
+            if present is not None:
+                self._keeper_by_pid[pid] = present
+                return dataclasses.replace(observed, main_pid=pid, state="active")
+        return dataclasses.replace(observed, keeper=keeper) if has_manifest else observed
+
+    def _former_keeper(self) -> Keeper | None:
+        try:
+            former = self._files.former()
+        except DataError:  # only root may read it
+            return None
+        return former.keeper if former is not None else None
+
+    def _returning_keeper(self) -> Keeper | None:
+        """Return the keeper that a rollback has told to start its server again, which takes a while."""
+        previous = self._files.previous()
+        return previous.keeper if previous is not None and previous.unit == self.unit() else None
+
+    @functools.cached_property
+    def _idle_keeper(self) -> Keeper | None:
+        return next(filter(None, (idle_keeper(path, self._systemd, self._run) for path in self._data_dirs)), None)

@@ -1,0 +1,67 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Describe the process of an unmanaged server as the host sees it: paths, listeners and surroundings."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import typing as t
+
+from .._core.model import Keeper, ObservedProcess, RunCommand
+from .._core.settings.container_mappings import seen_from_host
+from .._core.settings.surroundings import NETWORK, directives, of_container, of_process, of_unit, without
+from .._deployment.containers import Engine
+from .._machine import process as _process
+from .._machine.mounts import host_path
+from .static_pods import KUBELET
+from .supervisor_search import host_data_dir
+
+_NETWORKS_WITHOUT_DNS = ("bridge", "host", "none", "podman")
+_DATA = "ETCD_DATA_DIR"
+_PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
+
+
+def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess:
+    """Convert the paths and listeners of a process in a container to those of the host."""
+
+    def replaced(match: t.Match[str]) -> str:
+        return host_path(process.pid, match.group()) or match.group()
+
+    environment = {name: _PATH.sub(replaced, value) for name, value in process.environment.items()}
+    if keeper.ports is not None:
+        environment = seen_from_host(environment, keeper.ports)
+    environment[_DATA] = host_data_dir(process.pid) or environment.get(_DATA, "")
+    # The host may have a different binary at the same path.
+    return dataclasses.replace(
+        process, environment=environment, executable=f"container:{process.executable}", replaced=False, keeper=keeper
+    )
+
+
+def read_surroundings(
+    pid: int, keeper: Keeper | None, unit: str, drop_ins: str, run: RunCommand
+) -> dict[str, tuple[str, ...]]:
+    """Return what a server would lose with its present unit or container. The unit's drop-ins stay in effect."""
+    own = {
+        **of_unit(unit),
+        **of_process(_process.environment(pid), _process.outputs(pid), len(os.sched_getaffinity(0))),
+    }
+    if keeper is None:
+        own["ExecStart"] = [*own.get("ExecStart", ()), *_process.companions(pid)]
+    elif keeper.kind != KUBELET:
+        engine = Engine(keeper.kind, run)
+        for container in engine.described(keeper.name):
+            own.update(of_container(container))
+            own[NETWORK] = [other for other in _neighbours(engine, container) if other != keeper.name]
+    return without(own, directives(drop_ins))
+
+
+def _neighbours(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the running containers that can resolve a container's name."""
+    attached = container.get("NetworkSettings", {}).get("Networks") or {}
+    networks = [name for name in attached if name not in _NETWORKS_WITHOUT_DNS]
+    found = [engine.call("ps", f"--filter=network={name}", "--format={{.Names}}")[1].split() for name in networks]
+    return sorted({name for names in found for name in names})

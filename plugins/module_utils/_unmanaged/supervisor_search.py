@@ -1,0 +1,199 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find the keeper of an unmanaged server in a container, and check whether the server can be adopted."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import typing as t
+
+from .._core.model import Keeper, RunCommand
+from .._core.settings.container_mappings import (
+    ends_with_container,
+    labels_of,
+    published_ports,
+    reaches_clients,
+    restart_policy,
+    scheduler_of,
+    shares_network,
+    volume_of,
+)
+from .._deployment.containers import ENGINES, Engine
+from .._deployment.service import Service
+from .._machine import process as _process
+from .._machine.mounts import host_path, is_below
+from .other_services import foreign_keeper
+from .static_pods import KUBELET, keeper_of_data, pod_of
+
+_PODMAN_RESTART = "podman-restart.service"
+_ETCD = re.compile(r"(?:^|/)etcd(?:[:@]|$)")
+
+
+def data_in_containers() -> dict[int, str]:
+    """Return the host's data directory of each server in a container, by PID. It is empty if only the container has
+    the data.
+    """
+    return {pid: host_data_dir(pid) for pid in _process.servers() if _process.in_container(pid)}
+
+
+def kept_server(directories: t.Iterable[str]) -> int:
+    """Return the PID of the server in a container whose data is in one of the host's ``directories``, or 0."""
+    places = [os.path.realpath(path) for path in directories]
+    return next((pid for pid, path in data_in_containers().items() if path and os.path.realpath(path) in places), 0)
+
+
+def keeper_of(pid: int, service: str, run: RunCommand) -> Keeper | None:
+    """Return the keeper of a running server in a container, with any problem that prevents an adoption.
+
+    :param service: the name of the unit that is to take over.
+    """
+    keeper = (
+        foreign_keeper(pid) or pod_of(_process.arguments(pid)) or _container_of(pid, run) or _unsupported_keeper(pid)
+    )
+    if not keeper.problem:
+        problem, remedy = _obstacle(pid, keeper)
+        keeper = dataclasses.replace(keeper, problem=problem, remedy=remedy)
+    return _with_takeover_problem(keeper, service, run)
+
+
+def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
+    """Return what a server would lose with its container, and the remedy. Both are empty if it loses nothing."""
+    if not host_data_dir(pid):
+        return (
+            "its data is in the container itself, and ends with it",
+            "Replace the member by one with its data in a directory of the host.",
+        )
+    if os.path.ismount(volume_of(host_data_dir(pid)) or "/none"):
+        return (
+            "its volume is only mounted while the container runs",
+            "Mount the same file system at a directory of the host, and give the container that (--volume).",
+        )
+    if keeper.kind == KUBELET and _process.has_own_network(pid):
+        return "its pod has a network of its own", f"Set hostNetwork: true in {keeper.name}."
+    process = _process.observe(pid) if keeper.ports is not None else None
+    if process is None or reaches_clients(process.environment, keeper.ports or {}):
+        return "", ""
+    return (
+        "no published port of the host leads to it",
+        "Publish its port where clients can use it, such as with -p 127.0.0.1:2379:2379, and let them connect there.",
+    )
+
+
+def idle_keeper(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:
+    """Return the keeper of a stopped server with this data. The keeper may start the server again at any time.
+
+    :param service: the unit that is to take over, which may be the one that runs the container.
+    """
+    if not os.path.isdir(os.path.join(data_dir, "member")):
+        return None
+    keeper = keeper_of_data(data_dir) or _container_with(data_dir, run)
+    if keeper is not None and re.search(rf"{keeper.kind}\b.*\b{re.escape(keeper.name)}\b", service.unit() or ""):
+        keeper = dataclasses.replace(keeper, unit=f"{service.name}.service")
+    return _with_takeover_problem(keeper, service.name, run)
+
+
+def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand) -> Keeper | None:
+    """Add the problem that keeps the unit ``service`` from taking over from a keeper, if there is a problem."""
+    if keeper is None or keeper.problem:
+        return keeper
+    problem = remedy = ""
+    if keeper.unit not in ("", f"{service}.service"):
+        problem = f"its container is run by {keeper.unit}"
+        remedy = f"Set etcd_service to {keeper.unit[: -len('.service')]}."
+    elif keeper.restarts and not _can_disable_restarts(keeper, run):
+        problem = f"{keeper.kind} would start its container again at the next boot, and cannot change that"
+        remedy = f"Disable {_PODMAN_RESTART} (systemctl disable --now {_PODMAN_RESTART}), or upgrade Podman to 5.1."
+    return dataclasses.replace(keeper, problem=problem, remedy=remedy)
+
+
+def _can_disable_restarts(keeper: Keeper, run: RunCommand) -> bool:
+    """Return whether a container with a restart policy can be stopped for good."""
+    if Engine(keeper.kind, run).changes_restarts():
+        return True
+    return run(["systemctl", "is-enabled", "--quiet", _PODMAN_RESTART])[0] != 0
+
+
+def host_data_dir(pid: int) -> str:
+    """Return a server's data directory on this host, or an empty string if only the container has the data."""
+    process = _process.observe(pid)
+    return host_path(pid, _process.data_of(process)[0]) if process is not None else ""
+
+
+def _container_of(pid: int, run: RunCommand) -> Keeper | None:
+    """Return the engine and container in which a process or an ancestor of the process runs."""
+    ancestors = {pid, *_process.above(pid)}
+    for engine in (Engine(name, run) for name in ENGINES):
+        for container in engine.unmanaged():
+            if container["State"]["Pid"] in ancestors:
+                keeper = _keeper(engine, container)
+                keeper = dataclasses.replace(keeper, unit=keeper.unit or _unit_of_client(engine.name, container))
+                scheduler, has_own_network = scheduler_of(container), _process.has_own_network(pid)
+                problem = remedy = ""
+                if scheduler:
+                    problem = f"{scheduler} would start another server with its data as soon as it stops"
+                    remedy = f"Run the same container by {engine.name} alone first, without {scheduler}."
+                elif ends_with_container(host_data_dir(pid), container):
+                    problem = f"its data is in a volume without a name, which {engine.name} deletes as soon as it stops"
+                    remedy = "Replace the member by one with its data in a directory of the host."
+                elif has_own_network and shares_network(container):
+                    problem = "it has the network of another container, which would keep its ports"
+                    remedy = "Run it with a network and published ports of its own first, and the same data."
+                ports = published_ports(container) if has_own_network and not problem else None
+                return dataclasses.replace(keeper, problem=problem, remedy=remedy, ports=ports)
+    return None
+
+
+def _keeper(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
+    """Describe a container as a keeper, with the systemd unit that Podman has noted."""
+    unit = labels_of(container).get("PODMAN_SYSTEMD_UNIT", "")
+    return Keeper(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
+
+
+def _unsupported_keeper(pid: int) -> Keeper:
+    """Describe any other runtime that gives a server its own root directory, such as rootless Podman or runc."""
+    unit = _process.unit_of(pid)
+    problem = f"it is in a container{f' of {unit}' if unit else ''} that neither Docker nor Podman of root runs"
+    data = host_data_dir(pid) or "a directory of the host"
+    remedy = f"Run the same by one of them first, or without a container, with the data in {data}."
+    return Keeper("rootless", unit, problem=problem, remedy=remedy)
+
+
+def _container_with(data_dir: str, run: RunCommand) -> Keeper | None:
+    """Return the engine and container that last ran an etcd with this data."""
+    path = os.path.realpath(data_dir)
+    for engine in (Engine(name, run) for name in ENGINES):
+        containers = [
+            container
+            for container in engine.unmanaged(stopped=True)
+            if _runs_etcd(container)
+            and any(is_below(path, os.path.realpath(mount["Source"])) for mount in container["Mounts"])
+        ]
+        if containers:
+            return _keeper(engine, max(containers, key=lambda container: str(container["State"]["StartedAt"])))
+    return None
+
+
+def _runs_etcd(container: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a container runs a server, maybe by a script of its image, and not a tool such as etcdctl."""
+    program, image = container["Path"], container["Config"]["Image"]
+    is_tool = os.path.basename(program) in ("etcdctl", "etcdutl")
+    return not is_tool and any(map(_ETCD.search, (program, image)))
+
+
+def _unit_of_client(engine: str, container: t.Mapping[str, t.Any]) -> str:
+    """Return the systemd unit whose engine client waits for a container, or an empty string.
+
+    The client's command line may not name the container, so the image and the command are compared, too.
+    """
+    name, config = container["Name"].lstrip("/"), container["Config"]
+    for pid in _process.every():
+        words = [*_process.arguments(pid)]
+        if words and os.path.basename(words[0]) == engine:
+            command = words[words.index(config["Image"]) + 1 :] if config["Image"] in words else None
+            if any(name in (word, word.partition("=")[2]) for word in words) or command in ([], config.get("Cmd")):
+                return _process.unit_of(pid)
+    return ""

@@ -1,0 +1,144 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Stop and restart an unmanaged server through its keeper: Docker, Podman or the kubelet.
+
+Such a server is adopted while it runs. In the server's turn, the keeper stops the server for good, and the instance's
+own unit takes over with the same data. If that fails, the keeper runs the server as before.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import time
+import typing as t
+
+from .._core.errors import ServiceError
+from .._core.model import Keeper, RunCommand
+from .._deployment.containers import Engine
+from .._deployment.service import Service
+from .._machine import process as _process
+from . import static_pods as _static_pods
+
+# The kubelet may notice a change after 20 s, and gives a server another 30 s.
+STOP_TIMEOUT_SECONDS = 120.0
+KUBELET_DELAY_SECONDS = 25.0
+_POLL_SECONDS = 0.1
+
+
+class KeeperDriver(t.Protocol):
+    """The operations that differ between the kinds of keepers. All methods raise ``ServiceError``."""
+
+    def retire(self) -> list[str]:
+        """Tell the keeper to stop the server, also for the next boot. Return notes for the user."""
+
+    def restore(self) -> None:
+        """Tell the keeper to run the server as before."""
+
+    def reaction_seconds(self) -> float:
+        """Return how long the keeper may still start the server after a call of ``retire``."""
+
+
+@dataclasses.dataclass(frozen=True)
+class StaticPodDriver:
+    """Controls a static pod by moving its manifest."""
+
+    keeper: Keeper
+
+    def retire(self) -> list[str]:
+        _static_pods.remove_manifest(self.keeper.name)
+        return [f"the manifest of the static pod is kept in {_static_pods.moved_manifest(self.keeper.name)}"]
+
+    def restore(self) -> None:
+        _static_pods.restore(self.keeper.name)
+
+    def reaction_seconds(self) -> float:
+        return KUBELET_DELAY_SECONDS if _static_pods.is_back(self.keeper) else 0.0
+
+
+@dataclasses.dataclass(frozen=True)
+class ContainerDriver:
+    """Controls a container of Docker or Podman. ``service`` is the unit that runs the container, if a unit does."""
+
+    keeper: Keeper
+    engine: Engine
+    service: Service
+
+    def retire(self) -> list[str]:
+        name, restart_policy = self.keeper.name, self.keeper.restarts
+        if not self.engine.described(name):  # its unit may have removed it
+            return []
+        if restart_policy:
+            self.engine.set_restarts(name, "no")
+        try:
+            self.engine.stop_container(name)
+        except ServiceError:
+            with contextlib.suppress(ServiceError):
+                self.engine.set_restarts(name, restart_policy or "no")
+            raise
+        return []
+
+    def restore(self) -> None:
+        if self.keeper.unit:
+            self.service.restart()
+            return
+        if self.keeper.restarts:
+            self.engine.set_restarts(self.keeper.name, self.keeper.restarts)
+        self.engine.start_container(self.keeper.name)
+
+    def reaction_seconds(self) -> float:
+        return 0.0
+
+
+class Keepers:
+    """Stops and restarts the server of any keeper. ``service`` is the unit that takes over."""
+
+    def __init__(self, service: Service, run: RunCommand) -> None:
+        self._service = service
+        self._run = run
+
+    def stop(self, keeper: Keeper, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
+        """Stop a server, also for the next boot, and wait until its process has exited. Return notes for the user.
+
+        :param pid: 0 for a server that is down, which its keeper might start again.
+        :param keep: is called repeatedly during the wait.
+        :raises ServiceError: the server did not stop, and runs as before.
+        """
+        earliest_end = time.monotonic() + (0.0 if pid else self._driver(keeper).reaction_seconds())
+        notes = self.retire(keeper)
+        deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
+        while _process.is_etcd(pid) or time.monotonic() < earliest_end:
+            if time.monotonic() > deadline:
+                self.restore(keeper)
+                raise ServiceError(
+                    f"{keeper} did not stop its server within {STOP_TIMEOUT_SECONDS:g} s.",
+                    remedy=f"Check the log of {keeper.kind}.",
+                )
+            keep()
+            time.sleep(_POLL_SECONDS)
+        return notes
+
+    def pause(self, keeper: Keeper, pid: int) -> None:
+        """Stop a server, but keep its container's restart policy. A static pod can only be stopped for good."""
+        if keeper.kind == _static_pods.KUBELET:
+            self.stop(keeper, pid)
+        else:
+            Engine(keeper.kind, self._run).stop_container(keeper.name)
+
+    def retire(self, keeper: Keeper) -> list[str]:
+        """Tell a keeper to stop its server for good, which may take a while. Return notes for the user."""
+        return self._driver(keeper).retire()
+
+    def restore(self, keeper: Keeper) -> None:
+        """Tell a keeper to run its server as before.
+
+        :raises ServiceError: the keeper cannot start the server.
+        """
+        self._driver(keeper).restore()
+
+    def _driver(self, keeper: Keeper) -> KeeperDriver:
+        if keeper.kind == _static_pods.KUBELET:
+            return StaticPodDriver(keeper)
+        return ContainerDriver(keeper, Engine(keeper.kind, self._run), self._service)

@@ -1,0 +1,146 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The base class of all action plugins."""
+
+from __future__ import annotations
+
+import functools
+import os
+import typing as t
+
+from ansible.module_utils.common.yaml import yaml_load
+from ansible.plugins.action import ActionBase
+
+from ...module_utils._core.duration import epoch_of
+from ...module_utils._core.errors import InvalidInput, QuorumError
+from ...module_utils._machine import config_file_exchange
+from ...module_utils._machine.files import read_text
+from .compat import CORE
+from .host_tool_builder import build_archive, tool_checksum
+from .injected_facts import refuse_injected_facts
+from .output import show
+from .results import escape_control_characters, filter_result
+
+Result = t.Dict[str, t.Any]
+_PRINTS_LINES = CORE >= (2, 19)  # before, messages of several lines are JSON in one line
+_MODULES = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(__file__))), "modules")
+
+
+class Action(ActionBase):
+    """An action plugin of this collection. Its work is in ``act``."""
+
+    def act(self, options: Result, variables: Result) -> Result:
+        """The result of the task. ``options`` are valid if the plugin has its documentation in a ``.yml`` file.
+
+        :raises QuorumError: the task fails with this message.
+        """
+        raise NotImplementedError
+
+    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+        """Validate the options, and return the result of ``act``."""
+        super().run(tmp, task_vars)
+        try:
+            refuse_injected_facts(self._task, task_vars or {})
+            result = self.act(self._options(), task_vars or {})
+        except QuorumError as error:
+            result = {"failed": True, "msg": str(error), **error.details}
+        # The controller's own messages contain values from hosts, too.
+        result.update({key: escape_control_characters(result[key]) for key in ("msg", "warnings") if key in result})
+        text = str(result.get("msg", ""))
+        if result.get("failed") and "\n" in text and not _PRINTS_LINES:
+            show(text)
+        return result
+
+    def call(self, module: str, options: Result, variables: Result) -> Result:
+        """Run a module of this collection, and return the documented part of its result.
+
+        :raises InvalidInput: the host's Python cannot read the module.
+        """
+        options = {**options, **host_tool_options(module, options)}
+        result = filter_result(module, self._execute(module, options, variables))
+        printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a terminal joins them
+        if result.get("failed") and "SyntaxError: " in printed:
+            raise InvalidInput(
+                "The host's Python is older than 3.8.",
+                remedy="Install a newer one, such as the package python3.11, and set ansible_python_interpreter to its "
+                "path, such as /usr/bin/python3.11.",
+            )
+        return result
+
+    def _execute(self, module: str, options: Result, variables: Result) -> Result:
+        """Run a module, and repeat the call while the module asks for configuration files to be parsed."""
+        execution = self._execution_options()
+        # The result of an asynchronous call does not pass through here, so it must not contain a file.
+        offers_parser = module in config_file_exchange.MODULES and not execution.get("wrap_async")
+        parsed = self._parsed_config_files
+        while True:
+            if offers_parser:
+                options = {**options, config_file_exchange.OPTION: config_file_exchange.option_value(parsed)}
+            answer: Result = self._execute_module(f"quorum.etcd.{module}", options, task_vars=variables, **execution)
+            request = answer.pop(config_file_exchange.RESULT_KEY, None)
+            if not offers_parser or len(parsed) >= config_file_exchange.MAX_FILES:
+                return answer
+            requested = config_file_exchange.parse_requested(request)
+            if requested.keys() <= parsed.keys():
+                return answer
+            parsed.update(requested)
+
+    @functools.cached_property
+    def _parsed_config_files(self) -> dict[str, dict[str, str]]:
+        """Return the settings that were parsed for this task's host so far, by file digest."""
+        return {}
+
+    def _execution_options(self) -> Result:
+        """Return further arguments for ``_execute_module``."""
+        return {}
+
+    def _options(self) -> Result:
+        # Not type(self): Mitogen derives its own class from each action plugin.
+        plugin = next(base for base in type(self).__mro__ if base.__name__ == "ActionModule" or base is Action)
+        name = plugin.__module__.rpartition(".")[2]
+        documentation = read_text(os.path.join(_MODULES, f"{name}.yml"))
+        if not documentation:
+            return dict(self._task.args)
+        documented = yaml_load(documentation)["DOCUMENTATION"]["options"]
+        options: Result = self.validate_argument_spec(argument_spec=documented)[1]
+        return options
+
+
+class ModuleAction(Action):
+    """Runs ``module`` with the options of the task, as Ansible would, and filters its result."""
+
+    module: str
+    _supports_async = True
+
+    def act(self, options: Result, variables: Result) -> Result:
+        return self.call(self.module, options, variables)
+
+    def _execution_options(self) -> Result:
+        return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
+
+
+def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
+    """Return the options that give a module the host tool or its checksum, if this call of the module needs either."""
+    if options.get("deployment") == "procfile":
+        return {}
+    if module == "server_info":
+        return {"host_tool_checksum": tool_checksum()}
+    starts_server = module == "server" and options.get("state", "started") == "started"
+    if (starts_server and options.get("phase") != "wait") or (module == "backup_schedule" and options.get("files")):
+        return {"host_tool": build_archive()}
+    return {}
+
+
+def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Options with the ``moment`` in seconds since the epoch: hosts may have other time zones.
+
+    :raises InvalidInput: it is no time.
+    """
+    if not options.get("moment"):
+        return dict(options)
+    try:
+        return {**options, "moment": str(epoch_of(str(options["moment"])))}
+    except ValueError as error:
+        raise InvalidInput(f"moment: {error}.") from None

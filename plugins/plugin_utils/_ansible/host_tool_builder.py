@@ -1,0 +1,68 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Build the host tool: a zipapp of the plain sources that ``module_utils/_host_tool/main.py`` imports."""
+
+from __future__ import annotations
+
+import base64
+import functools
+import io
+import posixpath
+import re
+import typing as t
+import zipfile
+from pathlib import Path, PurePosixPath
+
+from ...module_utils._deployment.host_tool.installer import VERSION, VERSION_ENTRY, compute_checksum
+
+_SOURCES = Path(__file__).parents[2] / "module_utils"
+_ENTRY_POINT = "_host_tool/main.py"
+_PACKAGE = "quorum_etcd"
+_MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(main(sys.argv[1:]))\n"
+# Every observation needs the checksum, and parsing the sources with ast would take ten times as long as this search.
+_RELATIVE_IMPORT = re.compile(r"^ *from (\.+)(\S*) import (\w*)", re.MULTILINE)
+_MORE_NAMES = re.compile(r"(?: as \w+)?, (\w+)")
+
+
+@functools.lru_cache(maxsize=None)
+def collect_entries() -> dict[str, bytes]:
+    """Collect the files of the tool, by their names in the archive."""
+    sources: dict[str, str] = {}
+    waiting = [_ENTRY_POINT]
+    while waiting:
+        name = waiting.pop()
+        if name not in sources and (_SOURCES / name).is_file():
+            sources[name] = (_SOURCES / name).read_text(encoding="utf-8")
+            waiting += _find_imports(name, sources[name])
+    packages = {str(parent / "__init__.py"): "" for name in sources for parent in PurePosixPath(name).parents}
+    entries = {f"{_PACKAGE}/{name}": text for name, text in {**packages, **sources}.items()}
+    entries.update({"__main__.py": _MAIN, VERSION_ENTRY: f"{VERSION}\n"})
+    return {name: text.encode() for name, text in entries.items()}
+
+
+def tool_checksum() -> str:
+    """Return the checksum by which hosts compare their tool with the tool of this collection."""
+    return compute_checksum(collect_entries())
+
+
+def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
+    """Build the tool, and return it in Base64. The archive has a fixed order and no timestamps."""
+    stream = io.BytesIO()
+    with zipfile.ZipFile(stream, "w") as archive:
+        for name, content in sorted((entries or collect_entries()).items()):
+            archive.writestr(zipfile.ZipInfo(name), content, zipfile.ZIP_DEFLATED)
+    return base64.b64encode(stream.getvalue()).decode()
+
+
+def _find_imports(name: str, source: str) -> t.Iterator[str]:
+    """Yield the files that the relative imports of a source file may refer to. Not all of the files exist."""
+    for found in _RELATIVE_IMPORT.finditer(source):
+        dots, module, first = found.groups()
+        levels = [".."] * (len(dots) - 1)
+        base = posixpath.normpath(posixpath.join(posixpath.dirname(name), *levels, *module.split(".")))
+        yield f"{base}.py"
+        rest_of_line = source[found.end() : source.index("\n", found.end())]
+        for imported in (first, *_MORE_NAMES.findall(rest_of_line)):
+            yield posixpath.normpath(f"{base}/{imported}.py")

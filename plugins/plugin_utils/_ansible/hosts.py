@@ -1,0 +1,260 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a play knows about its hosts. For the action plugins of this collection; runs on the controller."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import hashlib
+import json
+import os
+import re
+import typing as t
+
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.finding import ObservedPerformance
+from ...module_utils._core.model import ObservedHost, ValidationError, decode
+from ...module_utils._machine.files import read_text
+from .._desired.errors import fatal
+from .._desired.parse import read
+from .._desired.variables import MemberSpec
+from .compat import raw_variables
+
+OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
+
+VariablesOf = t.Callable[[str], t.Mapping[str, t.Any]]  # returns the variables of a host
+
+# Signs of this collection's variables in a file. A vault may contain some.
+_VARIABLES = re.compile(r"\b(etcd|dnsmasq)_\w|\A\$ANSIBLE_VAULT")
+
+
+class KnownHost(t.NamedTuple):
+    """What a play needs to know of every host. ``machine`` is equal for hosts on the same machine, empty if unknown."""
+
+    host: str
+    cluster: str
+    name: str
+    machine: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class PlayHost:
+    """One host as this play knows it.
+
+    Either ``spec`` and ``observed`` are both set, or ``absent`` has the reason, to be read after the host's name.
+
+    :param spec: the evaluated variables, by the fields of ``MemberSpec``.
+    :param failed: whether the host was reached, but failed in an earlier task.
+    :param version: the version of the host's member.
+    :param address: the host's default address.
+    :param follows: whether the host's variables depend on the version of its cluster.
+    :param client_missing: whether the host needs another client library before it can be observed.
+    :param performance: the measurements, which only ``quorum.etcd.status`` asks for.
+    """
+
+    known: KnownHost
+    spec: t.Mapping[str, t.Any] | None = None
+    observed: ObservedHost | None = None
+    absent: str = ""
+    failed: bool = False
+    version: str = ""
+    address: str = ""
+    follows: bool = False
+    client_missing: bool = False
+    performance: ObservedPerformance | None = None
+    inventory_file: str = ""
+
+    @functools.cached_property
+    def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
+        """The ``MemberSpec``, or the errors in the variables. An absent host has neither."""
+        return (None, ()) if self.spec is None else read(self.known.host, self.known.machine, self.spec)
+
+
+class _HostRecord(t.NamedTuple):
+    """What Ansible has stored for a host: the variables before evaluation, and the role's registered result."""
+
+    variables: t.Mapping[str, t.Any]
+    result: t.Mapping[str, t.Any]
+    observed: ObservedHost | None
+
+
+def play_hosts(
+    hosts: t.Iterable[str],
+    variables: t.Mapping[str, t.Any],
+    variables_of: VariablesOf | None = None,
+    *,
+    for_status: bool = False,
+) -> tuple[PlayHost, ...]:
+    """Return the hosts of ``known_hosts`` with their observations, or with the reasons why they have none.
+
+    :param for_status: whether an observation for a status counts, although its spec has only a few fields.
+    :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
+    """
+    records = _read_records(hosts, variables["hostvars"])
+    active = set(map(str, variables["ansible_play_hosts"]))
+    everyone = set(map(str, variables["ansible_play_hosts_all"]))
+    acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
+
+    def play_host(known: KnownHost) -> PlayHost:
+        record = records[known.host]
+        has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
+        # Observations of earlier batches are out of date.
+        if known.host in acting and has_spec:
+            return _observed_host(known, record)
+        if known.host not in everyone or known.host in acting:
+            return PlayHost(known, absent="was excluded from this run")
+        if known.host in active:
+            return PlayHost(known, absent="is in another batch of this run")
+        if record.result.get("unreachable"):
+            return PlayHost(known, absent="is unreachable")
+        return PlayHost(known, absent="failed in an earlier task", failed=True)
+
+    return tuple(map(play_host, _identify(records, variables, variables_of)))
+
+
+def known_hosts(
+    hosts: t.Iterable[str], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None = None
+) -> tuple[KnownHost, ...]:
+    """Return the cluster and the member name of each host, in the given order.
+
+    A host on which a condition keeps the role from running is left out, unless etcd lists its member.
+
+    :param variables: the variables of the task.
+    :param variables_of: returns the variables of a host that was not observed. The default is ``hostvars``, which lacks
+        the defaults of the role.
+    :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
+    """
+    return _identify(_read_records(hosts, variables["hostvars"]), variables, variables_of)
+
+
+def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRecord]:
+    """Read the variables of each host and decode its observation. Each of these takes about a millisecond.
+
+    :raises InvalidInput: a host is not in the inventory.
+    """
+    hosts = tuple(dict.fromkeys(hosts))
+    unknown = [host for host in hosts if host not in hostvars]
+    if unknown:
+        raise fatal("etcd_hosts/unknown", hosts=", ".join(unknown))
+    records = {}
+    for host in hosts:
+        variables = raw_variables(hostvars, host)
+        result = variables.get(OBSERVED) or {}
+        observed = decode(ObservedHost, result["server"]) if result.get("server") else None
+        records[host] = _HostRecord(variables, result, observed)
+    return records
+
+
+def _identify(
+    records: t.Mapping[str, _HostRecord], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None
+) -> tuple[KnownHost, ...]:
+    """Return the result of ``known_hosts`` for records that were already read."""
+    variables_of = variables_of or variables["hostvars"].__getitem__
+    running = set(map(str, variables.get("ansible_play_hosts", ())))
+    batch = running.intersection(map(str, variables.get("ansible_play_batch", running)))
+    left_out = {host for host in running.intersection(records) if _is_left_out(records[host], in_batch=host in batch)}
+    left_out |= {host for host in records if host not in batch and getattr(variables_of(host), "left_out", False)}
+    observations = [record.observed for record in records.values() if record.observed] if left_out else []
+    # Host by host: members of several clusters may have the same ID.
+    listed = {member.name for observed in observations for member in listed_members([observed])}
+    return tuple(
+        _known_host(host, record, variables_of)
+        for host, record in records.items()
+        if host not in left_out or member_name(host, variables_of(host)) in listed
+    )
+
+
+def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
+    """Return whether the role does not run on a host although nothing has failed there.
+
+    The tasks of an imported role are skipped on such a host, and an included role has no tasks for it.
+    """
+    if record.result:
+        return bool(record.result.get("skipped"))
+    return in_batch and not record.variables.get("ansible_failed_result")
+
+
+def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> KnownHost:
+    """Identify a host by its spec, or by its inventory variables if it was not observed.
+
+    :raises InvalidInput: the name of the cluster cannot be evaluated, for example because facts are missing.
+    """
+    spec = record.result.get("spec")
+    if spec and record.observed is not None:
+        # Machines from the same image may share a hostname and an internal address, so all addresses count.
+        system = record.observed.system
+        machine = " ".join((system.hostname, *sorted(system.addresses)))
+        return KnownHost(host, str(spec["cluster"]), str(spec["name"]), machine)
+    host_variables = variables_of(host)
+    try:
+        cluster = str(host_variables.get("etcd_cluster_name", "etcd"))
+    except AnsibleError as error:
+        raise fatal("etcd_cluster_name/unknown", host=host, error=error) from error
+    return KnownHost(host, cluster, member_name(host, host_variables))
+
+
+def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
+    """Convert the record of a host that was observed in the current batch."""
+    result = record.result
+    performance = result["server"].get("performance")
+    return PlayHost(
+        known,
+        spec=result["spec"],
+        observed=record.observed,
+        version=result.get("version", ""),
+        address=result.get("address", ""),
+        follows=bool(result.get("follows")),
+        client_missing=bool(result.get("client_missing")),
+        performance=decode(ObservedPerformance, performance) if performance else None,
+        inventory_file=record.variables.get("inventory_file") or "",
+    )
+
+
+def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
+    """A digest of the host's last failure that led to the ``rescue`` of a block; empty if there was none.
+
+    ``ansible_play_hosts`` contains such a host as if it had not failed.
+    """
+    result = host_variables.get("ansible_failed_result")
+    return hashlib.sha256(json.dumps(result, default=str).encode()).hexdigest() if result else ""
+
+
+def unread_variables(
+    hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
+) -> t.Iterator[str]:
+    """Files in ``group_vars`` and ``host_vars`` that look as if they applied to ``hosts``, but that Ansible does not
+    read.
+
+    Ansible reads them next to the inventory and next to the playbook with the play, not next to one that imports it.
+    Files for groups and hosts that other plays may use only count if they have variables of this collection.
+
+    :param started: the playbooks on the command line.
+    """
+    sources = [source for source in variables.get("ansible_inventory_sources") or () if os.path.exists(source)]
+    beside_sources = [path if os.path.isdir(path) else os.path.dirname(path) for path in sources]
+    searched = [variables["playbook_dir"], *beside_sources]
+    playbooks = started if isinstance(started, (list, tuple)) else ()
+    # A playbook of a collection has no path, so it counts as one in the working directory.
+    places = {os.path.realpath(os.path.dirname(os.path.abspath(playbook))) for playbook in playbooks}
+    groups = [name for name, members in variables["groups"].items() if set(members) & set(hosts)]
+    for directory_beside in sorted(places - {os.path.realpath(directory) for directory in searched}):
+        for folder, names in (("group_vars", groups), ("host_vars", hosts)):
+            for name in names:
+                files = loader.find_vars_files(os.path.join(directory_beside, folder), name)
+                if any(name.startswith("etcd") or _VARIABLES.search(read_text(file)) for file in files):
+                    entry = os.path.relpath(files[0], os.path.join(directory_beside, folder)).partition(os.sep)[0]
+                    yield os.path.join(directory_beside, folder, entry)
+
+
+def member_name(host: str, host_variables: t.Any) -> str:
+    """The ``etcd_name`` of a host that was not observed, from its inventory variables."""
+    try:
+        return str(host_variables.get("etcd_name", host))
+    except AnsibleError:
+        return host

@@ -1,0 +1,98 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Filter what a module returns. A host may be compromised, so its answer is data and never an instruction."""
+
+from __future__ import annotations
+
+import functools
+import re
+import typing as t
+from pathlib import Path
+
+from ...module_utils._core.text import without_control_characters
+from ...module_utils._core.version import Version
+
+_MODULES = Path(__file__).parents[2] / "modules"
+_RETURN = re.compile(r'^RETURN = r"""(.*?)"""', re.MULTILINE | re.DOTALL)
+_TOP_LEVEL_KEY = re.compile(r"^(\w+):", re.MULTILINE)
+
+# The return values that Ansible documents for all modules, with those of a failed or an asynchronous execution.
+_COMMON_KEYS = frozenset(
+    {
+        *("changed", "deprecations", "diff", "exception", "failed", "invocation", "msg", "skipped", "warnings"),
+        *("ansible_parsed", "module_stderr", "module_stdout", "rc", "unreachable"),
+        *("ansible_job_id", "finished", "results_file", "started"),
+    }
+)
+# AnsibleModule adds these to a result that has ``dest``.
+_FILE_KEYS = frozenset({"gid", "group", "mode", "owner", "secontext", "size", "state", "uid"})
+# The details of errors, which any module may return, and what modules tell their action plugins. See the architecture.
+DETAIL_KEYS = frozenset(
+    {
+        *("challenge", "endpoint", "log", "missing", "reason", "remedy", "root", "temporary", "timeout"),
+        *("copied", "needs", "wanted"),
+    }
+)
+# ansible-core removes such keys from a host's answer, and then adds its own.
+_INTERNAL_PREFIX = "_ansible_"
+_INTERPRETER_FACT = "discovered_interpreter_python"
+# Besides these, the module setup returns no facts. Other names could be those of the inventory's variables.
+_SETUP_FACT = re.compile(rf"ansible_|facter_|ohai_|(gather_subset|module_setup|{_INTERPRETER_FACT})\Z")
+
+Result = t.Dict[str, t.Any]
+
+
+@functools.lru_cache(maxsize=None)
+def allowed_keys(module: str) -> frozenset[str]:
+    """Return the keys that a module of this collection may return."""
+    found = _RETURN.search((_MODULES / f"{module}.py").read_text(encoding="utf-8"))
+    documented = frozenset(_TOP_LEVEL_KEY.findall(found[1] if found else ""))
+    return documented | _COMMON_KEYS | DETAIL_KEYS | (_FILE_KEYS if "dest" in documented else frozenset())
+
+
+def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
+    """Return the documented part of a module's answer, with a warning if there was more."""
+    result = _keep(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
+    if "needs" in result:
+        result["needs"] = _needed_release(result["needs"])
+    return result
+
+
+def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
+    """Return the answer of the module ``setup`` without facts that could replace variables."""
+    return _keep(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
+
+
+def _keep(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
+    result = {key: value for key, value in answer.items() if key in keys or key.startswith(_INTERNAL_PREFIX)}
+    facts = answer.get("ansible_facts")
+    facts = facts if isinstance(facts, dict) else {}
+    kept_facts = {name: value for name, value in facts.items() if is_fact(name)}
+    if kept_facts:
+        result["ansible_facts"] = kept_facts
+    ignored = sorted((answer.keys() - result.keys() - {"ansible_facts"}) | (facts.keys() - kept_facts.keys()))
+    if ignored:
+        warning = f"Ignored undocumented keys in the answer of a host: {', '.join(ignored)}"
+        result["warnings"] = [*(result.get("warnings") or ()), warning]
+    # Callbacks print these as they are, and everything else as JSON or YAML.
+    for key in ("msg", "warnings", "diff"):
+        if key in result:
+            result[key] = escape_control_characters(result[key])
+    return result
+
+
+def escape_control_characters(value: t.Any) -> t.Any:
+    """Escape the characters that control a terminal in all strings of a value."""
+    if isinstance(value, str):
+        return without_control_characters(value)
+    if isinstance(value, dict):
+        return {key: escape_control_characters(item) for key, item in value.items()}
+    return list(map(escape_control_characters, value)) if isinstance(value, list) else value
+
+
+def _needed_release(needs: t.Any) -> Result:
+    """Return the release that a host asks for. The roles insert its version into the sources, and nothing else."""
+    version = Version.parse_or_none(str(needs.get("version"))) if isinstance(needs, dict) else None
+    return {} if version is None else {"release": str(needs.get("release")), "version": str(version)}

@@ -1,0 +1,261 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Modules that take a large file from the controller, or give it one.
+
+Files pass through a temporary directory of the connecting user, which the module reads and writes as root. If a run is
+killed, the next one from the same machine removes what is left of them: it may be a whole database.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import glob
+import math
+import os
+import re
+import shlex
+import shutil
+import threading
+import time
+import typing as t
+import urllib.parse
+
+from ...module_utils._backup.snapshot.files import space_for
+from ...module_utils._core.duration import duration_text
+from ...module_utils._core.errors import Refused
+from ...module_utils._core.model import size_text
+from ...module_utils._core.version import Version
+from ...module_utils._deployment.releases.desired import SUMS, is_on_controller, top_of
+from ...module_utils._machine.files import no_space, read_text, remove_whole
+from ...module_utils._machine.process import below
+from .._desired.parse import TYPES
+from .action import Action, Result
+from .compat import RemoteFiles, ansible_setting
+from .inventory_dir import ignore_snapshots_in_git
+from .leftovers import MARK, abandoned, abandoned_at, mark_of
+from .output import show
+
+_REPORT = 30.0  # seconds after which a run shows how far something is
+_SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
+_ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
+
+
+class _PlacingAction(Action):
+    """An action plugin with a directory on the host."""
+
+    @property
+    def _remote(self) -> RemoteFiles:
+        return RemoteFiles(self)
+
+    @contextlib.contextmanager
+    def _place(self) -> t.Iterator[str]:
+        """Create a temporary directory for files on the host."""
+        with self._remote.temporary_directory() as directory:
+            self._sweep(directory)
+            yield directory
+
+    def _sweep(self, directory: str) -> None:
+        """Mark this directory, and remove those of runs that were killed."""
+        quote = shlex.quote
+        mark = quote(os.path.join(directory, mark_of(os.getpid())))
+        others = quote(os.path.dirname(directory.rstrip("/")))
+        listing = self._remote.run(f"touch {mark}; ls -d {others}/*/{quote(MARK)}*")
+        abandoned_directories = [quote(os.path.dirname(path)) for path in abandoned(listing.splitlines())]
+        if abandoned_directories:
+            self._remote.run(f"rm -rf {' '.join(abandoned_directories)}")
+
+
+class TransferringAction(_PlacingAction):
+    """An action plugin whose modules take and return large files."""
+
+    def _execute_with_files(
+        self,
+        module: str,
+        options: t.Mapping[str, t.Any],
+        variables: dict[str, t.Any],
+        *,
+        upload: t.Mapping[str, str] | None = None,
+        fetch: t.Mapping[str, str] | None = None,
+    ) -> dict[str, t.Any]:
+        """Run a module.
+
+        :param upload: options that name a file on the host, with the file on the controller to copy there.
+        :param fetch: options that name a directory into which the module copies files, with the directory on the
+            controller for them. The module returns their names in ``copied``.
+        """
+        if not upload and not fetch:
+            return self.call(module, dict(options), variables)
+        if self._task.check_mode and not all(map(os.path.exists, (upload or {}).values())):
+            return {"changed": True, "msg": "depends on what check mode does not install"}
+        join = os.path.join
+        temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
+        for path in abandoned_at(join(glob.escape(os.path.dirname(temporary)), "*", "restore-*")):
+            shutil.rmtree(path, ignore_errors=True)
+        with self._place() as remote_directory:
+            all_options = dict(options)
+            for option, path in (upload or {}).items():
+                size = os.path.getsize(path)
+                if self._free(remote_directory) < space_for(size):
+                    return {"failed": True, "msg": str(no_space(path, remote_directory))}
+                with _telling(
+                    functools.partial(_read_until, path), f"{path} is copied, {{}} of {size_text(size)} so far"
+                ):
+                    all_options[option] = self._remote.upload(path, remote_directory)
+            self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
+            if fetch:
+                self._remote.let_module_write(remote_directory)
+            all_options.update(dict.fromkeys(fetch or (), remote_directory))
+            result = self.call(module, all_options, variables)
+            for option, path in (upload or {}).items():  # an error names the file that the user knows
+                if result.get("failed"):
+                    result["msg"] = str(result.get("msg")).replace(all_options[option], path)
+            for directory in (fetch or {}).values():
+                self._fetch(remote_directory, result.get("copied", ()), directory)
+            return result
+
+    def _free(self, directory: str) -> float:
+        """How many bytes are free on the disk of a directory on the host."""
+        listing = self._remote.run(f"df -Pk {shlex.quote(directory)}")
+        free = re.search(r"(\d+) +\d+% ", listing)
+        return 1024.0 * int(free[1]) if free else math.inf
+
+    def _fetch(self, remote_directory: str, names: t.Sequence[str], directory: str) -> None:
+        """Copy a snapshot and its companion files to the controller. A complete earlier copy is never replaced.
+
+        :raises Refused: the host names a file that is not part of a snapshot.
+        """
+        for name in names:
+            if not _SNAPSHOT_FILE.fullmatch(str(name)):
+                raise Refused(f"The host offers the file {name!r}, which is not a snapshot. Nothing was copied.")
+        os.makedirs(directory, mode=0o700, exist_ok=True)
+        ignore_snapshots_in_git(directory)
+        for path in abandoned_at(os.path.join(glob.escape(directory), "")):
+            remove_whole(path)
+        descriptions = {name: os.path.join(directory, f"{name.rpartition('.db')[0]}.db.json") for name in names}
+        missing = [name for name in names if not os.path.exists(descriptions[name])]
+        # Connections create the file with a mode of their choice, and other users may be able to read the directory.
+        private = os.path.join(directory, mark_of(os.getpid()))
+        remove_whole(private)
+        os.mkdir(private, 0o700)
+        try:
+            for name in missing:
+                partial, target = os.path.join(private, name), os.path.join(directory, name)
+                with _telling(functools.partial(os.path.getsize, partial), f"{target} is copied, {{}} so far"):
+                    self._remote.download(os.path.join(remote_directory, name), partial)
+                os.chmod(partial, 0o600)
+                os.replace(partial, target)
+        finally:
+            remove_whole(private)
+
+
+class CopyingAction(_PlacingAction):
+    """Runs ``module``, and copies sources from the controller to the host if needed. See ``_install.desired``."""
+
+    module: str
+
+    def act(self, options: Result, variables: Result) -> Result:
+        """Run the module until it needs no more files of the controller."""
+        remaining = [str(source) for source in TYPES["list"](options.get("sources") or [])]
+        temporary, copy, source = "", "", ""
+        with contextlib.ExitStack() as stack:
+            while True:
+                result = self._call_long(options, variables)
+                if copy and result.get("failed"):  # an error names the source that the user knows
+                    result["msg"] = str(result.get("msg")).replace(copy, source)
+                wanted = result.pop("wanted", None)
+                if not wanted:
+                    return result
+                position = _position_of_wanted(wanted, remaining)
+                next_source, remaining = remaining[position].rstrip("/"), remaining[position + 1 :]
+                names = _archive_names(wanted, options)
+                path = _file_of(urllib.parse.unquote(urllib.parse.urlsplit(next_source).path), names)
+                if path and self._task.check_mode:
+                    return {"changed": True, "source": next_source}
+                if path:
+                    temporary = temporary or stack.enter_context(self._place())
+                    copy, source = self._copy(path, temporary), next_source
+                    options["sources"] = [copy, *remaining]
+                elif remaining:
+                    options["sources"] = remaining
+                else:
+                    what = f"no {names[0]}" if names else "no such file"
+                    return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
+
+    def _call_long(self, options: Result, variables: Result) -> Result:
+        """The result of the module. Until there is one, show how far it is."""
+        began = time.monotonic()
+        job: dict[str, str] = {}
+        while True:
+            result = self.call(self.module, {**options, "return_after": _REPORT, **job}, variables)
+            if not result.get("waiting"):
+                return result
+            job = {"job": result["job"]}
+            passed = duration_text(time.monotonic() - began)
+            show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
+
+    def _copy(self, path: str, temporary: str) -> str:
+        """Copy a file to the host, with the checksums beside it. Returns its URL there."""
+        sums = os.path.join(os.path.dirname(path), SUMS)
+        copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
+        self._remote.let_module_read([temporary, *copied])
+        return f"file://{urllib.parse.quote(os.path.join(temporary, os.path.basename(path)))}"
+
+
+@contextlib.contextmanager
+def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
+    """Show now and then how far the block is: how many bytes it has copied."""
+    is_over = threading.Event()
+
+    def tell() -> None:
+        while not is_over.wait(_REPORT):
+            with contextlib.suppress(OSError):
+                show(text.replace("{}", size_text(size())))
+
+    teller = threading.Thread(target=tell, daemon=True)
+    teller.start()
+    try:
+        yield
+    finally:
+        is_over.set()
+        teller.join()
+
+
+def _read_until(path: str) -> int:
+    """How much of a file this process, or one that it has started, has read."""
+    places = [place for pid in (os.getpid(), *below(os.getpid())) for place in glob.glob(f"/proc/{pid}/fd/*")]
+    infos = [
+        read_text(place.replace("/fd/", "/fdinfo/"))
+        for place in places
+        if os.path.realpath(place) == os.path.realpath(path)
+    ]
+    return max((int(info.split()[1]) for info in infos if info), default=0)
+
+
+def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
+    """Return which of the task's sources a host asks for.
+
+    :raises Refused: the host asks for something that the task has not offered from the controller.
+    """
+    asked = str(wanted.get("source") if isinstance(wanted, dict) else wanted).rstrip("/")
+    for position, source in enumerate(sources):
+        if is_on_controller(source) and source.rstrip("/") == asked:
+            return position
+    raise Refused("The host asks for a file of the controller that is not one of the sources. Nothing was sent.")
+
+
+def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the names that a release's archive may have in a directory. The host only says its architecture."""
+    architecture = _ARCHITECTURE.search(str(next(iter(wanted.get("names") or ()), "")))
+    version = Version.parse_or_none(str(options.get("version")))
+    if architecture is None or version is None:
+        return []
+    name = f"{top_of(version, architecture[1])}.tar.gz"
+    return [f"v{version}/{name}", name]
+
+
+def _file_of(path: str, names: t.Iterable[str]) -> str:
+    """The file at ``place``, or the first of these that exists in that directory; empty if there is none."""
+    return next(filter(os.path.isfile, [path, *(os.path.join(path, name) for name in names)]), "")

@@ -1,0 +1,288 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find and record the directories next to an inventory that belong to a cluster. Runs on the controller.
+
+Most clusters are called ``etcd``, even if ``prod.yml`` and ``staging.yml`` share a directory. So ``cluster.json``
+records the owner of a directory, and a cluster whose name is taken gets a sibling, such as ``.etcd/pki/etcd-2``. A
+directory that the user has chosen belongs to all clusters for which it was chosen.
+
+This file reads and writes the records. The decisions are in ``_controller_state/ownership_evidence``.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import json
+import os
+import re
+import shlex
+import shutil
+import typing as t
+
+from ...module_utils._backup.snapshot.files import snapshots
+from ...module_utils._core.address import host_of
+from ...module_utils._core.errors import InvalidInput, Refused
+from ...module_utils._core.identity import Identity, known_ids
+from ...module_utils._core.model import decode, encode
+from ...module_utils._instance.tls.lock_file import locked_directory
+from ...module_utils._machine.files import list_directory, read_text, write_whole
+from .._ansible.inventory_dir import HIDDEN, existing, unmoved
+from .._planner.refusals import refusal_headline
+from .ownership_evidence import (
+    Directory,
+    NamedCluster,
+    Verdict,
+    choose_directory,
+    compare_with_owner,
+    count_ties,
+    is_from_version_1_0,
+    is_unsupported_claim,
+)
+
+OWNER = "cluster.json"
+
+
+def owner_of(directory: str) -> NamedCluster | None:
+    """Return the recorded owner of a directory, or ``None`` if there is no record.
+
+    :raises InvalidInput: the file is damaged, as by a merge.
+    """
+    path = os.path.join(existing(directory), OWNER)
+    text = read_text(path)
+    try:
+        return decode(NamedCluster, json.loads(text)) if text else None
+    except (TypeError, ValueError) as error:
+        raise InvalidInput(f"{path} cannot be read: {error}.", remedy="Correct it, or remove it.") from None
+
+
+def read_directory(path: str) -> Directory:
+    """Read what the files in and around a directory say about its owner.
+
+    :raises InvalidInput: the record is damaged.
+    """
+    owner = owner_of(path)
+    if owner is None:
+        endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
+        hosts = frozenset(host_of(url) for url in endpoints if url)
+        return Directory(path, is_original=is_original(path), endpoint_hosts=hosts)
+    inventory_dir = path.rpartition(f"/{HIDDEN}/")[0]
+    inventory_exists = any(os.path.exists(os.path.join(inventory_dir, name)) for name in owner.inventories)
+    return Directory(path, owner, owner_inventory_exists=inventory_exists, is_original=is_original(path))
+
+
+def own_directory(
+    path: str,
+    cluster: NamedCluster,
+    accepts: t.Callable[[str], bool] = lambda _directory: False,
+    *,
+    restored: Identity | None = None,
+    is_used: t.Callable[[str], bool] = lambda _directory: False,
+    asks: bool = True,
+    signs: bool = False,
+) -> tuple[str, str]:
+    """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
+
+    The second value is ``path`` if that belongs to another cluster but has this cluster's CA, and otherwise empty.
+
+    :param accepts: whether the members accept the CA in a directory, and have a certificate from it.
+    :param restored: whose snapshot the cluster gets, if its machines are new.
+    :param is_used: whether a run has created CAs in a directory.
+    :param asks: whether to refuse what cannot be decided. Otherwise, the directory counts as the cluster's.
+    :param signs: whether the directory's keys will sign for the hosts. Their reports alone are then not enough.
+    :raises InvalidInput: it cannot be decided whose a directory is.
+    """
+    if not is_default(path, cluster):
+        return path, ""
+    directories = [read_directory(sibling) for sibling in _with_siblings(path)]
+    choice = choose_directory(cluster, directories, accepts=accepts, is_used=is_used, restored=restored, signs=signs)
+    if choice is None:
+        restores_old_snapshot = not cluster.ids and restored is not None and is_from_version_1_0(restored)
+        shares_ca = accepts(path) or (restores_old_snapshot and is_used(path))
+        return free_directory(path), path if shares_ca else ""
+    if choice.evidence.verdict is Verdict.UNKNOWN and asks:
+        raise _undecided(cluster, choice.directory.path, choice.directory.owner, free_directory(path))
+    return choice.directory.path, ""
+
+
+def free_directory(path: str) -> str:
+    """Return the first numbered sibling of the default directory that does not exist."""
+    return next(f"{path}-{number}" for number in itertools.count(2) if not os.path.exists(existing(f"{path}-{number}")))
+
+
+def is_original(directory: str) -> bool | None:
+    """Return whether a directory is where runs have used it; ``False`` for a copy whose original still exists.
+
+    ``etcdctl.env`` next to the CAs has the original path. Clones of a repository do not have that file.
+    """
+    parent, name = os.path.split(directory)
+    own = existing(os.path.join(os.path.dirname(parent), "pki", name))
+    with contextlib.suppress(OSError):
+        return os.path.samefile(existing(os.path.dirname(_etcdctl_variables(own).get("ETCDCTL_CACERT", ""))), own)
+    return None
+
+
+def _etcdctl_variables(directory: str) -> dict[str, str]:
+    """Read ``etcdctl.env`` in a directory with CAs."""
+    with contextlib.suppress(ValueError):
+        words = shlex.split(read_text(os.path.join(existing(directory), "etcdctl.env")))
+        return dict(word.split("=", 1) for word in words if "=" in word)
+    return {}
+
+
+def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
+    """Return the directory that a play means by ``path``: the directory whose owner has hosts in the inventory.
+
+    Clusters on the same machines are told apart by their inventory files. A numbered path is unambiguous.
+
+    :raises InvalidInput: the path can mean several clusters.
+    """
+    recorded = {sibling: owner_of(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
+    owners = {directory: owner for directory, owner in recorded.items() if owner and is_default(path, owner)}
+    if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
+        return path
+    reached = {str(variables.get("ansible_host", host)) for host, variables in hostvars.items()}
+    files = {os.path.basename(str(variables.get("inventory_file") or "")) for variables in hostvars.values()}
+    found = [each for each in owners if not reached.isdisjoint(map(host_of, owners[each].addresses))]
+    listed_there = [each for each in found if not files.isdisjoint(owners[each].inventories)]
+    if listed_there or len(found) == 1:
+        return (listed_there or found)[0]
+    listed = "; ".join(f"{directory} is for {owner}" for directory, owner in owners.items())
+    remedy = "Run with the inventory of the one you mean, too (-i)."
+    raise InvalidInput(f"{path} can mean several clusters: {listed}.", remedy=remedy)
+
+
+def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
+    """Return the directory for copies of a cluster's snapshots. If possible, it is named like the CA directory.
+
+    :param reads: whether to read copies: until the cluster has a directory, the copies are in ``path``. In another
+        cluster's directory, only the ID tells the copies apart.
+    """
+    own = path
+    if is_default(path, cluster) and is_default(authorities, cluster):
+        own = os.path.join(os.path.dirname(path), os.path.basename(authorities))
+    own = own_directory(own, cluster, asks=not reads)[0]
+    if _is_only_reported(cluster, own):
+        own = free_directory(path)
+    is_shared = reads and not os.path.exists(existing(own)) and (cluster.ids or owner_of(path) is None)
+    return path if is_shared and not _is_only_reported(cluster, path) else own
+
+
+def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
+    """Return whether only the hosts' reports tie a cluster to a default directory for copies."""
+    return f"/{HIDDEN}/backups/" in directory and is_unsupported_claim(cluster, read_directory(directory))
+
+
+def with_former_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
+    """Add the IDs recorded in the cluster's directory, if the hosts report no ID because they have lost all data.
+
+    Hosts with data report their former IDs themselves. Any other recorded ID belongs to a destroyed predecessor.
+    """
+    recorded = Directory(directory) if cluster.ids else read_directory(directory)
+    is_own = compare_with_owner(cluster, recorded).verdict is Verdict.OWN
+    former = recorded.owner.ids if recorded.owner is not None and is_own else ()
+    return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *former)))
+
+
+def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
+    """Record the cluster as the owner of its directory. A read-only directory is skipped: no cluster can claim it.
+
+    :param complete: whether all members were observed. If not, an existing record stays.
+    :raises Refused: another run has claimed the directory for another cluster in the meantime.
+    """
+    present = owner_of(path)
+    if not is_default(path, cluster) or (present and (not complete or _updated(cluster, present) == present)):
+        return
+    with contextlib.suppress(OSError), _changing(path) as directory:
+        present = owner_of(directory)
+        if compare_with_owner(cluster, read_directory(path)).verdict is Verdict.FOREIGN:
+            raise Refused(f"{path} is now that of another cluster: {present}.", remedy="Run again.")
+        write_whole(os.path.join(directory, OWNER), text_of(_updated(cluster, present)), 0o644)
+
+
+def give(path: str, cluster: NamedCluster) -> None:
+    """Record the cluster as a directory's owner, replacing any other owner, and remove its records from siblings."""
+    if not is_default(path, cluster):
+        return
+    for sibling in [read_directory(each) for each in _with_siblings(path)]:
+        is_claimed = sibling.owner is not None and cluster.claims_to_be(sibling.owner)
+        if sibling.path != path and is_claimed and count_ties(cluster, sibling):
+            with contextlib.suppress(OSError), _changing(sibling.path) as own:
+                os.unlink(os.path.join(own, OWNER))
+    present = owner_of(path)
+    if present is None or not cluster.claims_to_be(present):
+        with contextlib.suppress(OSError), _changing(path) as directory:
+            write_whole(os.path.join(directory, OWNER), text_of(cluster), 0o644)
+
+
+@contextlib.contextmanager
+def _changing(path: str) -> t.Iterator[str]:
+    """Create a directory, and lock it against other runs.
+
+    :raises OSError: it cannot be written.
+    """
+    with unmoved(path) as directory:
+        os.makedirs(directory, mode=0o700, exist_ok=True)
+        with locked_directory(directory):
+            yield directory
+
+
+def claim_copies(path: str, cluster: NamedCluster) -> None:
+    """Claim the directory for copies, and move the cluster's snapshots there from the shared default directory."""
+    claim(path, cluster)
+    default = os.path.join(os.path.dirname(path), cluster.cluster)
+    if not is_default(path, cluster) or path == default:
+        return
+    # A host can report any ID, also that of the cluster that owns the other directory.
+    own_ids = set(cluster.ids).difference((owner_of(default) or NamedCluster()).ids)
+    for snapshot in snapshots(existing(default)):
+        if snapshot.cluster_id in own_ids:
+            target = os.path.join(path, os.path.basename(snapshot.path))
+            shutil.copy2(f"{snapshot.path}.json", f"{target}.json")  # only both together count
+            os.replace(snapshot.path, target)
+            os.unlink(f"{snapshot.path}.json")
+
+
+def text_of(owner: NamedCluster) -> str:
+    """Render the content of ``cluster.json``."""
+    recorded = {name: value for name, value in encode(owner).items() if name != "configured"}
+    return json.dumps(recorded, indent=1) + "\n"
+
+
+def _with_siblings(path: str) -> list[str]:
+    """Return a path, followed by the other visible entries of its parent directory."""
+    parent, name = os.path.split(path)
+    others = [other for other in list_directory(parent) if other != name and not other.startswith(".")]
+    return [os.path.join(parent, each) for each in (name, *others)]
+
+
+def _updated(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
+    """Add the recorded IDs and inventory files to a cluster, unless the record is that of a predecessor."""
+    if present is None or not cluster.is_same(present):
+        return cluster
+    inventories = tuple(sorted({*cluster.inventories, *present.inventories}))
+    return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *present.ids)), inventories=inventories)
+
+
+def is_default(path: str, cluster: NamedCluster) -> bool:
+    """Return whether a path is the default for clusters of this name, or a numbered sibling of the default."""
+    pattern = rf".*/{re.escape(HIDDEN)}/(pki|backups)/{re.escape(cluster.cluster)}(-\d+)?"
+    return re.fullmatch(pattern, path, re.DOTALL) is not None
+
+
+def _undecided(cluster: NamedCluster, directory: str, owner: NamedCluster | None, free: str) -> InvalidInput:
+    whose = f"a cluster with {owner}" if owner else "a cluster that an earlier version has set up"
+    refusal = {
+        "code": "variable-invalid",
+        "subject": "etcd_tls_dir",
+        "reason": f"{directory} has the certificate authorities of {whose}. It is not certain whether that is this "
+        f"one, with {cluster}",
+        "remedy": "If it is, keep them, and applications go on with their certificates: -e etcd_tls_dir="
+        f"{shlex.quote(directory)}\n"
+        f"If it is another cluster, make new ones for this one: -e etcd_tls_dir={shlex.quote(free)}",
+    }
+    message = f"{refusal_headline(cluster.cluster, again=False)}: {refusal['reason']}."
+    return InvalidInput(message, remedy=f"\n{refusal['remedy']}", refusals=[refusal])

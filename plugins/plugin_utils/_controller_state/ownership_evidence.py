@@ -1,0 +1,291 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which directory next to an inventory belongs to a cluster. Pure; ``ownership`` does the I/O.
+
+A wrong answer is harmful either way: whoever has a cluster's CA can use the cluster, and a cluster with a new CA
+rejects its applications. So the answer may be "unknown", and the user then decides.
+
+``Evidence`` lists what can be known about a directory. ``choose_directory`` applies that list to all directories.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+import typing as t
+
+from ...module_utils._core.address import host_of
+from ...module_utils._core.identity import Identity
+
+
+@dataclasses.dataclass(frozen=True)
+class NamedCluster(Identity):
+    """A cluster with its name, and the names of the inventory files that have its hosts.
+
+    ``configured`` are the ``addresses`` that come from the inventory and not from hosts. They are not recorded.
+    """
+
+    cluster: str = ""
+    inventories: tuple[str, ...] = ()
+    configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
+
+    def __str__(self) -> str:
+        return f"{', '.join(self.members)} (at {', '.join(self.addresses)}; {', '.join(self.inventories) or 'no file'})"
+
+    @property
+    def inventory_addresses(self) -> tuple[str, ...]:
+        """Return the addresses that no host can influence, or all addresses if the inventory has none."""
+        return self.configured or self.addresses
+
+    def shares_id(self, other: NamedCluster) -> bool:
+        """Return whether both clusters have a cluster ID in common."""
+        return _overlap(self.ids, other.ids)
+
+    def shares_address(self, other: NamedCluster) -> bool:
+        """Return whether both clusters have a peer address in common."""
+        return _overlap(self.addresses, other.addresses)
+
+    def claims_to_be(self, other: NamedCluster) -> bool:
+        """Return whether the hosts report an ID or an address of the other cluster. Hosts can report anything."""
+        return self.shares_id(other) or self.shares_address(other)
+
+
+@dataclasses.dataclass(frozen=True)
+class Directory:
+    """What the controller's files say about a directory with CAs or with copies of snapshots.
+
+    :ivar owner: the cluster in ``cluster.json``, or ``None`` if the directory has no such record.
+    :ivar owner_inventory_exists: one of the owner's inventory files is still there.
+    :ivar is_original: ``True`` if the directory is where runs have used it, ``False`` for a copy whose original still
+        exists, and ``None`` if that is unknown, as in a clone of a repository.
+    :ivar endpoint_hosts: the hosts in ``etcdctl.env``, which is all that version 1.0 recorded.
+    """
+
+    path: str
+    owner: NamedCluster | None = None
+    owner_inventory_exists: bool = False
+    is_original: bool | None = None
+    endpoint_hosts: frozenset[str] = frozenset()
+
+
+class Verdict(enum.Enum):
+    """Whether a directory belongs to the cluster."""
+
+    OWN = enum.auto()
+    FOREIGN = enum.auto()
+    UNKNOWN = enum.auto()
+
+
+class Evidence(enum.Enum):
+    """The kinds of evidence about a directory. Within each group, the first kind that applies decides."""
+
+    # What hosts report, checked against the inventory. See ``choose_directory``.
+    ACCEPTED_CA = Verdict.OWN, "the members accept the directory's CA, and have certificates from it"
+    CONTRADICTED_CLAIM = Verdict.FOREIGN, "hosts claim to be the owner, but the inventory points to another directory"
+    UNCONFIRMED_CLAIM = Verdict.UNKNOWN, "hosts claim to be the owner, and nothing confirms that"
+
+    # The cluster, compared with the recorded owner. See ``compare_with_owner``.
+    SAME_ID = Verdict.OWN, "a member has a recorded cluster ID"
+    RESTORED_IN_PLACE = Verdict.OWN, "the ID differs at a recorded address, as after a restore"
+    OTHER_ID = Verdict.FOREIGN, "the ID and the addresses differ"
+    SAME_ADDRESS = Verdict.OWN, "a host has a recorded address, and either has data or competes with no inventory"
+    LOOKALIKE = Verdict.UNKNOWN, "the owner is in another inventory, but shares an address and a member name"
+    OTHER_INVENTORY = Verdict.FOREIGN, "the owner is in another inventory, which still exists"
+    SAME_INVENTORY = Verdict.OWN, "the inventory file and the directory's location are unchanged; the machines are new"
+    NOTHING_IN_COMMON = Verdict.FOREIGN, "the addresses and the member names differ"
+    INCONCLUSIVE = Verdict.UNKNOWN, "only names match or nothing can be compared, as in a copy for other machines"
+
+    # The snapshot that is being restored, unless the directory is already known to be the cluster's.
+    OTHER_SNAPSHOT = Verdict.FOREIGN, "the snapshot is from another cluster than the owner"
+    OWNER_SNAPSHOT_ELSEWHERE = Verdict.UNKNOWN, "the owner's snapshot is restored with another inventory or in a copy"
+    OWNER_SNAPSHOT = Verdict.OWN, "the owner's snapshot is restored"
+
+    # A directory without a record. Version 1.0 wrote none, and gave one directory to all clusters of a name.
+    UNUSED = Verdict.OWN, "no run has used the directory"
+    ENDPOINT_IN_INVENTORY = Verdict.OWN, "etcdctl.env has an address from the inventory"
+    ENDPOINT_ONLY_REPORTED = Verdict.UNKNOWN, "etcdctl.env has an address that only a host reports"
+    MATCHING_SNAPSHOT_IN_COPY = Verdict.UNKNOWN, "the restored snapshot matches, but the directory is a copy"
+    MATCHING_SNAPSHOT = Verdict.OWN, "the restored snapshot is from version 1.0, or has an address in etcdctl.env"
+    RUNS_ELSEWHERE = Verdict.FOREIGN, "the cluster has data, and is at other addresses"
+    NO_RECORD = Verdict.UNKNOWN, "the cluster has no data, and is at other addresses"
+
+    def __init__(self, verdict: Verdict, description: str) -> None:
+        self.verdict = verdict
+        self.description = description
+
+
+class Choice(t.NamedTuple):
+    """A directory, and the evidence about whose it is."""
+
+    directory: Directory
+    evidence: Evidence
+
+
+def choose_directory(
+    cluster: NamedCluster,
+    directories: t.Sequence[Directory],
+    *,
+    accepts: t.Callable[[str], bool],
+    is_used: t.Callable[[str], bool],
+    restored: Identity | None,
+    signs: bool,
+) -> Choice | None:
+    """Return the directory that is or may be the cluster's, or ``None`` if the cluster needs a new directory.
+
+    :param directories: the cluster's default directory, followed by its siblings.
+    :param accepts: tells whether the members accept the CA at a path, and have a certificate from that CA.
+    :param is_used: tells whether a run has created CAs at a path.
+    :param restored: the cluster whose snapshot is being restored.
+    :param signs: the directory's keys will sign certificates for the hosts.
+    """
+    most_ties = max(count_ties(cluster, directory) for directory in directories)
+
+    def is_credible(directory: Directory) -> bool:
+        # Hosts can report any ID, address or CA file, so they only choose among the directories with the most ties.
+        # Without any tie, hosts get a signature only from a CA that has already issued their certificates.
+        if count_ties(cluster, directory) < most_ties:
+            return False
+        return most_ties > 0 or not signs or accepts(directory.path)
+
+    for choice in _reported_directories(cluster, directories, accepts):
+        if is_credible(choice.directory):
+            return choice
+
+    choices = []
+    for directory in directories:
+        if directory.owner is None or directory.owner.cluster != cluster.cluster:
+            continue
+        if cluster.claims_to_be(directory.owner) and not is_credible(directory):
+            evidence = Evidence.CONTRADICTED_CLAIM if most_ties else Evidence.UNCONFIRMED_CLAIM
+        else:
+            evidence = _weigh_recorded(cluster, directory, directory.owner, restored)
+        choices.append(Choice(directory, evidence))
+    choices.sort(key=lambda choice: _rank(cluster, choice))
+
+    default = directories[0]
+    if default.owner is None:
+        evidence = _weigh_unrecorded(cluster, default, restored, is_used=is_used(default.path))
+        choices.append(Choice(default, evidence))
+    return next((choice for choice in choices if choice.evidence.verdict is not Verdict.FOREIGN), None)
+
+
+def count_ties(cluster: NamedCluster, directory: Directory) -> int:
+    """Count what the inventory itself has in common with a directory's owner: an address, and the inventory file.
+
+    The file counts together with the cluster's name, and not in a copy of the project.
+    """
+    owner = directory.owner
+    if owner is None:
+        return 0
+    has_address = _overlap(cluster.inventory_addresses, owner.addresses)
+    has_file = cluster.cluster == owner.cluster and _overlap(cluster.inventories, owner.inventories)
+    return has_address + (has_file and directory.is_original is not False)
+
+
+def belongs_to_other_inventory(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether a directory's owner is in an inventory file that still exists, and is not the cluster's."""
+    if directory.owner is None:
+        return False
+    return directory.owner_inventory_exists and not _overlap(cluster.inventories, directory.owner.inventories)
+
+
+def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
+    """Return the strongest evidence for or against the cluster being a directory's recorded owner.
+
+    A cluster has no ID before its first start, or after it has lost all data. Addresses and member names are weaker
+    evidence: two networks can have the same addresses, and two clusters the same member names.
+    """
+    owner = directory.owner
+    if owner is None:
+        return Evidence.NO_RECORD
+    has_address = cluster.shares_address(owner)
+    has_other_inventory = belongs_to_other_inventory(cluster, directory)
+    have_ids = bool(cluster.ids and owner.ids)
+    rules = (
+        (Evidence.SAME_ID, cluster.shares_id(owner)),
+        (Evidence.RESTORED_IN_PLACE, have_ids and has_address),
+        (Evidence.OTHER_ID, have_ids),
+        (Evidence.SAME_ADDRESS, has_address and (bool(cluster.ids) or not has_other_inventory)),
+        (Evidence.LOOKALIKE, has_address and _overlap(cluster.members, owner.members)),
+        (Evidence.OTHER_INVENTORY, has_other_inventory),
+        (Evidence.SAME_INVENTORY, _overlap(cluster.inventories, owner.inventories) and directory.is_original is True),
+        (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
+    )
+    return _first_that_applies(rules, otherwise=Evidence.INCONCLUSIVE)
+
+
+def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether hosts claim to be a directory's owner, with which the inventory has nothing in common."""
+    owner = directory.owner
+    return owner is not None and cluster.claims_to_be(owner) and not count_ties(cluster, directory)
+
+
+def is_from_version_1_0(snapshot: Identity) -> bool:
+    """Return whether a snapshot is from the version that recorded a cluster ID, but no addresses."""
+    return bool(snapshot.ids) and not snapshot.addresses
+
+
+def _reported_directories(
+    cluster: NamedCluster, directories: t.Sequence[Directory], accepts: t.Callable[[str], bool]
+) -> t.Iterator[Choice]:
+    """Yield the directories that the hosts identify, first by cluster ID and then by CA. The name may have changed."""
+    for directory in directories:
+        if compare_with_owner(cluster, directory) is Evidence.SAME_ID:
+            yield Choice(directory, Evidence.SAME_ID)
+    for directory in directories:
+        if compare_with_owner(cluster, directory).verdict is not Verdict.FOREIGN and accepts(directory.path):
+            yield Choice(directory, Evidence.ACCEPTED_CA)
+
+
+def _weigh_recorded(
+    cluster: NamedCluster, directory: Directory, owner: NamedCluster, restored: Identity | None
+) -> Evidence:
+    """Return the evidence about a directory with a record. A restored cluster replaces the snapshot's cluster."""
+    evidence = compare_with_owner(cluster, directory)
+    if restored is None or evidence.verdict is Verdict.OWN:
+        return evidence
+    is_owners_snapshot = restored.is_same(owner)
+    is_elsewhere = belongs_to_other_inventory(cluster, directory) or directory.is_original is False
+    rules = (
+        (Evidence.OTHER_SNAPSHOT, is_owners_snapshot is False),
+        (Evidence.OWNER_SNAPSHOT_ELSEWHERE, is_owners_snapshot is True and is_elsewhere),
+        (Evidence.OWNER_SNAPSHOT, is_owners_snapshot is True),
+    )
+    return _first_that_applies(rules, otherwise=evidence)
+
+
+def _weigh_unrecorded(
+    cluster: NamedCluster, directory: Directory, restored: Identity | None, *, is_used: bool
+) -> Evidence:
+    """Return the evidence about a default directory without a record."""
+
+    def has_endpoint(addresses: t.Iterable[str]) -> bool:
+        return _overlap(directory.endpoint_hosts, map(host_of, addresses))
+
+    snapshot_matches = restored is not None and (is_from_version_1_0(restored) or has_endpoint(restored.addresses))
+    rules = (
+        (Evidence.UNUSED, not directory.endpoint_hosts and not is_used),
+        (Evidence.ENDPOINT_IN_INVENTORY, has_endpoint(cluster.inventory_addresses)),
+        (Evidence.ENDPOINT_ONLY_REPORTED, has_endpoint(cluster.addresses)),
+        (Evidence.MATCHING_SNAPSHOT_IN_COPY, snapshot_matches and directory.is_original is False),
+        (Evidence.MATCHING_SNAPSHOT, snapshot_matches),
+        (Evidence.RUNS_ELSEWHERE, bool(cluster.ids)),
+    )
+    return _first_that_applies(rules, otherwise=Evidence.NO_RECORD)
+
+
+def _rank(cluster: NamedCluster, choice: Choice) -> tuple[bool, bool]:
+    """Return a sort key that prefers certain verdicts, and then owners with an address of the cluster."""
+    owner = choice.directory.owner
+    has_address = owner is not None and cluster.shares_address(owner)
+    return choice.evidence.verdict is Verdict.UNKNOWN, not has_address
+
+
+def _first_that_applies(rules: t.Iterable[tuple[Evidence, bool]], *, otherwise: Evidence) -> Evidence:
+    return next((evidence for evidence, applies in rules if applies), otherwise)
+
+
+def _overlap(first: t.Iterable[str], second: t.Iterable[str]) -> bool:
+    return not set(first).isdisjoint(second)

@@ -1,0 +1,183 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What members reject: etcd, whose verifier is that of Go, and OpenSSL, which modules use on the hosts. No I/O.
+
+Both are stricter than ``cryptography``, which reads certificates here.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import typing as t
+
+from ....module_utils._core.address import ip_of
+
+with contextlib.suppress(ImportError):  # see certificates
+    from cryptography import x509
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+    from cryptography.x509.oid import ExtendedKeyUsageOID, ExtensionOID
+
+    MEMBER_USAGES = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH}
+    _KNOWN_TO_GO = {
+        ExtensionOID.BASIC_CONSTRAINTS,
+        ExtensionOID.CERTIFICATE_POLICIES,
+        ExtensionOID.CRL_DISTRIBUTION_POINTS,
+        ExtensionOID.EXTENDED_KEY_USAGE,
+        ExtensionOID.INHIBIT_ANY_POLICY,
+        ExtensionOID.KEY_USAGE,
+        ExtensionOID.POLICY_CONSTRAINTS,
+        ExtensionOID.POLICY_MAPPINGS,
+    }
+    # With one of these marked as critical, etcd does not read the file.
+    _NEVER_CRITICAL = {
+        ExtensionOID.AUTHORITY_INFORMATION_ACCESS,
+        ExtensionOID.AUTHORITY_KEY_IDENTIFIER,
+        ExtensionOID.SUBJECT_KEY_IDENTIFIER,
+    }
+    _NAMES_KNOWN_TO_GO = (x509.DNSName, x509.IPAddress, x509.RFC822Name, x509.UniformResourceIdentifier)
+
+_CURVES = ("secp224r1", "secp256r1", "secp384r1", "secp521r1")
+_LEAST_RSA = 2048  # bits; distributions set the security level 2 of OpenSSL
+_RSA_PSS = "1.2.840.113549.1.1.10"
+_BROKEN_DIGESTS = ("md5", "sha1")
+
+E = t.TypeVar("E", bound="x509.ExtensionType")
+
+
+def unreadable(certificate: x509.Certificate) -> str:
+    """Why etcd would not start with a file that has this certificate; empty if it can read it."""
+    if certificate.serial_number < 0:
+        return "its serial number is negative"
+    for extension in certificate.extensions:
+        if extension.critical and extension.oid in _NEVER_CRITICAL:
+            return f"its extension {_name_of(extension)} is marked as critical"
+        if isinstance(extension.value, x509.NameConstraints):
+            uris = [name for name in _subtrees(extension.value) if isinstance(name, x509.UniformResourceIdentifier)]
+            if any(ip_of(uri.value) for uri in uris):
+                return "its name constraints have an address in place of a URI's domain"
+    return ""
+
+
+def signing_problem(authority: x509.Certificate) -> str:
+    """Why members reject what an authority signs for them; empty if they accept it."""
+    return unreadable(authority) or _extension_problem(authority) or _key_problem(authority)
+
+
+def _extension_problem(authority: x509.Certificate) -> str:
+    usage, purposes = extension_of(authority, x509.KeyUsage), extension_of(authority, x509.ExtendedKeyUsage)
+    if not authority.subject.rdns:
+        return "it has no name"
+    if usage is not None and not usage.key_cert_sign:
+        return "its key usage does not include the signing of certificates"
+    if purposes is not None and not set(purposes) >= MEMBER_USAGES:
+        return "its extended key usage does not include both servers and clients, and a member is both"
+    for extension in authority.extensions:
+        if extension.critical and not _is_known_to_go(extension):
+            return f"etcd does not support its extension {_name_of(extension)}, which is marked as critical"
+    return ""
+
+
+def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
+    if isinstance(extension.value, x509.NameConstraints):
+        return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))
+    if isinstance(extension.value, x509.SubjectAlternativeName):
+        return any(isinstance(name, _NAMES_KNOWN_TO_GO) for name in extension.value)
+    return extension.oid in _KNOWN_TO_GO
+
+
+def _key_problem(authority: x509.Certificate) -> str:
+    key = authority.public_key()
+    if isinstance(key, rsa.RSAPublicKey):
+        kind = getattr(authority, "public_key_algorithm_oid", None)  # since version 43 of cryptography
+        if kind is not None and kind.dotted_string == _RSA_PSS:
+            return "etcd does not support keys that are only for RSA-PSS"
+        if key.key_size < _LEAST_RSA:
+            return f"its RSA key has {key.key_size:,} bits, and needs {_LEAST_RSA:,}"
+        return ""
+    has_curve = isinstance(key, ec.EllipticCurvePublicKey) and key.curve.name in _CURVES
+    if not has_curve and not isinstance(key, ed25519.Ed25519PublicKey):
+        return "etcd only supports keys of the kinds RSA, Ed25519, and ECDSA with a curve of NIST"
+    return ""
+
+
+def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
+    """Why others reject a member with this certificate; empty if they accept it.
+
+    :param connects: whether the member also connects to others with it.
+    """
+    problem, usages = unreadable(certificate), extension_of(certificate, x509.ExtendedKeyUsage)
+    if problem:
+        return f"cannot be read by etcd: {problem}"
+    digest = certificate.signature_hash_algorithm
+    if digest is not None and digest.name in _BROKEN_DIGESTS and certificate.issuer != certificate.subject:
+        return f"was signed with {digest.name.upper()}, which etcd rejects"
+    needed = MEMBER_USAGES if connects else {ExtendedKeyUsageOID.SERVER_AUTH}
+    if usages is None or set(usages) >= needed or ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE in usages:
+        return ""
+    both = "both a server and a client (extended key usage), and a member is both"
+    return f"is not valid for {both if connects else 'a server (extended key usage)'}"
+
+
+def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:
+    """The names for which an authority may not sign certificates."""
+    constraints = extension_of(authority, x509.NameConstraints)
+    if constraints is None:
+        return
+    permitted, excluded = constraints.permitted_subtrees or (), constraints.excluded_subtrees or ()
+    for name in names:
+        general = general_name(name)
+        same_kind = [subtree for subtree in permitted if isinstance(subtree, type(general))]
+        is_permitted = not same_kind or _is_below(general, same_kind)
+        if not is_permitted or _is_below(general, excluded) or _may_be_below(general, excluded):
+            yield name
+
+
+def _is_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
+    """Whether one of the subtrees of name constraints includes a name. With a dot before it, a domain has only those
+    below it.
+    """
+    for subtree in subtrees:
+        if isinstance(name, x509.IPAddress) and isinstance(subtree, x509.IPAddress):
+            if name.value in t.cast("ipaddress.IPv4Network", subtree.value):
+                return True
+        elif isinstance(name, x509.DNSName) and isinstance(subtree, x509.DNSName):
+            domain, lower = subtree.value.lower(), name.value.lower()
+            if not domain or lower == domain or lower.endswith(f".{domain.lstrip('.')}"):
+                return True
+    return False
+
+
+def _may_be_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
+    """Whether a wildcard includes the domain of one of the subtrees."""
+    domains = {subtree.value.lower().lstrip(".") for subtree in subtrees if isinstance(subtree, x509.DNSName)}
+    parent = name.value.lower()[2:] if isinstance(name, x509.DNSName) and name.value.startswith("*.") else ""
+    return bool(parent) and parent in {domain.partition(".")[2] for domain in domains}
+
+
+def extension_of(certificate: x509.Certificate, kind: type[E]) -> E | None:
+    """An extension of a certificate; ``None`` if it has none of this kind."""
+    try:
+        return certificate.extensions.get_extension_for_class(kind).value
+    except x509.ExtensionNotFound:
+        return None
+
+
+def general_name(name: str) -> x509.GeneralName:
+    """A host name or an IP address as certificates have it."""
+    try:
+        return x509.IPAddress(ipaddress.ip_address(name))
+    except ValueError:
+        return x509.DNSName(name)
+
+
+def _subtrees(constraints: x509.NameConstraints) -> tuple[x509.GeneralName, ...]:
+    return (*(constraints.permitted_subtrees or ()), *(constraints.excluded_subtrees or ()))
+
+
+def _name_of(extension: x509.Extension[t.Any]) -> str:
+    """The name of an extension, or its number if it has none."""
+    name = getattr(extension.oid, "_name", "")
+    return extension.oid.dotted_string if name in ("", "Unknown OID") else name

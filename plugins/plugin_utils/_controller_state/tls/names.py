@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides which names the CA signs for a member. No I/O.
+
+    source                                       is signed
+    the inventory                                always
+    an IP address that the host reports          always, because etcd checks the source address of peers
+    a host name that the host reports            by a CA that the collection made for this cluster; never a wildcard
+    the host's present certificate               if its signature verifies against a known CA
+
+Other systems may trust a CA that the collection did not make, such as a company's CA. Such a CA signs a reported host
+name only if the inventory has it, and keeps names only from a certificate that was issued for this host.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.address import certificate_name, host_of, ip_of, is_loopback, meet
+from ....module_utils._core.model import ObservedHost
+from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
+from . import certificates
+from .directory import Trusts
+from .evidence import agreed_authorities, trusted_files, verified_names
+
+if t.TYPE_CHECKING:
+    from cryptography import x509
+
+_LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
+
+
+@dataclasses.dataclass(frozen=True)
+class Names:
+    """The names for the certificates of one member.
+
+    A certificate is replaced if it lacks one of the ``required`` names, and a new certificate gets all ``signed``
+    names. ``added`` are the signed names that the member's certificates do not have yet, except for loopback.
+    ``unconfirmed`` are names that only the host reports, and that are not signed.
+    """
+
+    required: frozenset[str]
+    signed: frozenset[str]
+    added: frozenset[str]
+    unconfirmed: frozenset[str]
+
+    def describe(self) -> list[str]:
+        """Return what the plan shows about the names of new certificates."""
+        added = [f"adds the names {', '.join(sorted(self.added))}"] if self.added else []
+        omitted = f"omits {', '.join(sorted(self.unconfirmed))}, which etcd_tls_names does not have"
+        return [*added, omitted] if self.unconfirmed else added
+
+
+def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
+    """Return the names for each host, if the CAs in ``trusts`` sign its certificates."""
+    known = _known_authorities(specs, observed, trusts)
+    is_dedicated = all(certificates.is_generated(trust.authority) for trust in trusts.values())
+    # The default of etcd_address is the IP address of the default route, as the host reports it.
+    addresses = {
+        spec.host: spec.address
+        for spec in specs
+        if ip_of(spec.address) is not None or spec.address != observed[spec.host].system.default_address
+    }
+    return {spec.host: _names(spec, observed[spec.host], addresses, known, is_dedicated=is_dedicated) for spec in specs}
+
+
+def _known_authorities(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
+    """Return the CAs that may have signed the members' present certificates.
+
+    Members still trust the previous CA in the run after it was removed from the directory, which may be the run that
+    replaces their certificates. The CAs in ``accepted`` sign for clients only.
+    """
+    own = [authority for trust in trusts.values() for authority in (trust.authority, *trust.previous)]
+    in_directory = {authority for trust in trusts.values() for authority in certificates.read_certificates(trust.text)}
+    agreed = [authority for files in trusted_files(specs, observed).values() for authority in agreed_authorities(files)]
+    return [*own, *(authority for authority in agreed if authority not in in_directory)]
+
+
+def _names(
+    spec: MemberSpec,
+    observed: ObservedHost,
+    addresses: t.Mapping[str, str],
+    known: t.Sequence[x509.Certificate],
+    *,
+    is_dedicated: bool,
+) -> Names:
+    system, address = observed.system, addresses.get(spec.host, "")
+    # With discovery, a host may run a proxy for the members.
+    configured = {address, *_LOOPBACK, *spec.tls_names, *(addresses.values() if spec.discovery_size else ())}
+    configured |= {spec.dns_domain} if spec.bootstrap == "dns" else set()
+    own_names = {name for name in _normalized([address, spec.reached_at, spec.host]) if not is_loopback(name)}
+
+    def kept_from(text: str) -> frozenset[str]:
+        names = verified_names(text, known)
+        return names if is_dedicated or not own_names.isdisjoint(names) else frozenset()
+
+    presented = next((file.text for file in observed.certificates if "cert-file" in file.settings), "")
+    kept = _normalized(kept_from(presented))
+    confirmed = {*kept, *_normalized([*configured, spec.name]), *own_names}
+    confirmed |= {name.partition(".")[0] for name in own_names if ip_of(name) is None}
+
+    def is_signed(name: str) -> bool:
+        return name in confirmed or ip_of(name) is not None or (is_dedicated and not name.startswith("*"))
+
+    ips = [ip for ip in system.addresses if ip_of(ip) is not None]
+    listening = [
+        ip for ip in ips if ip not in system.temporary and spec.listen_address and meet(spec.listen_address, ip)
+    ]
+    # As long as a member that is down is listed at a former address, others connect to it there.
+    listed = _normalized(map(host_of, observed.data.peer_urls.get(observed.data.member_id, ())))
+    reported = listed | _normalized([system.hostname])
+
+    required = _normalized([*configured, *listening, *filter(is_signed, listed)])
+    signed = required | kept | _normalized([spec.reached_at, *ips, *filter(is_signed, reported)])
+    texts = {file.path: file.text for file in observed.certificates}
+    directory = certificate_directory(spec.config_dir)
+    server, peer = (kept_from(texts.get(f"{directory}/{leaf}.crt", "")) for leaf in ("server", "peer"))
+    return Names(
+        required, signed, signed - (server & peer) - _LOOPBACK, (reported | _claimed_names(presented)) - signed
+    )
+
+
+def _claimed_names(text: str) -> frozenset[str]:
+    """Return the names in a certificate that may be malformed, without verifying it."""
+    try:
+        return _normalized(certificates.names_of(certificates.read_certificates(text)[0]))
+    except ValueError:
+        return frozenset()
+
+
+def _normalized(names: t.Iterable[str]) -> frozenset[str]:
+    """Return the valid names, in the form that certificates have."""
+    return frozenset(filter(None, map(certificate_name, names)))

@@ -1,0 +1,69 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What an operator needs to use a cluster from the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime as dt
+import os
+import shlex
+import typing as t
+
+from ....module_utils._core.address import bracketed, host_of
+from ....module_utils._core.errors import InvalidInput
+from ....module_utils._core.model import Desired
+from ..._desired.variables import MemberSpec
+from . import certificates
+from .directory import CLIENTS, Directory
+
+ENVIRONMENT = "etcdctl.env"
+_NAME = "operator"
+
+
+def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
+    """Write a client certificate and ``etcdctl.env`` beside the authorities; whether there were none before.
+
+    The key is not encrypted, since etcdctl reads it: ``.gitignore`` keeps it out of a repository. Each clone of that
+    gets a certificate of its own, in the first run that can sign one.
+    """
+    first = directory.read(ENVIRONMENT) is None
+    trust = (directory.trusts() or {})[CLIENTS]
+    with contextlib.suppress(InvalidInput):
+        present, key = directory.read(f"{_NAME}.crt"), directory.read(f"{_NAME}.key")
+        reason = certificates.replacement_reason(present, (), trust.authority, now, keeps=trust.uncrossed)
+        if reason or not certificates.is_pair(present, key):
+            private, public = certificates.make_key()
+            signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
+            directory.write(".gitignore", f"{_NAME}.*\n{ENVIRONMENT}\n.new*\n")
+            directory.write(f"{_NAME}.key", private, 0o600)
+            directory.write(f"{_NAME}.crt", signed)
+    directory.write_plainly(f"{CLIENTS}.crt")
+    authorities = f"{CLIENTS}.crt"
+    if trust.uncrossed:  # servers still have certificates of the previous one
+        authorities = f"{_NAME}.ca.crt"
+        directory.write(authorities, "".join(map(certificates.to_pem, directory.for_clients())))
+    parent = os.path.abspath(directory.path)
+    environment = {
+        "ETCDCTL_ENDPOINTS": ",".join(url for url in urls if url.startswith("https:")),
+        "ETCDCTL_CACERT": f"{parent}/{authorities}",
+        "ETCDCTL_CERT": f"{parent}/{_NAME}.crt",
+        "ETCDCTL_KEY": f"{parent}/{_NAME}.key",
+    }
+    directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
+    return first
+
+
+def urls_from_here(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:
+    """The members' client URLs. Names that only the group ``dns`` knows are replaced by the hosts' addresses."""
+    served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
+    for member in desired:
+        address = next(iter(served.get(member.host, ())), "")
+        yield from (url.replace(host_of(url), bracketed(address)) if address else url for url in member.client_urls)
+
+
+def command_of(directory: Directory, command: str) -> str:
+    """The line for a shell that runs a command with these files."""
+    return f". {shlex.quote(os.path.join(directory.path, ENVIRONMENT))}; {command}"

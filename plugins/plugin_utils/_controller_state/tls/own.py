@@ -1,0 +1,141 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Validates certificates that users bring, before a server starts with them."""
+
+from __future__ import annotations
+
+import datetime as dt
+import typing as t
+
+from ....module_utils._core.address import host_of, ip_of
+from ....module_utils._core.model import ObservedCertificate, ObservedHost, ValidationError
+from ....module_utils._core.settings.flags import variable_of
+from ..._desired.errors import invalid
+from ..._desired.member import desired_member
+from ..._desired.tls import environment_of
+from ..._desired.variables import MemberSpec, ObservedHosts, Specs
+from . import certificates
+from .acceptance import member_problem, unreadable
+
+SOON = dt.timedelta(days=30)
+
+# Each certificate, the authorities that the other side checks it with, and the variable with the names it is for.
+_LEAVES = {
+    "cert-file": ("trusted-ca-file", "ETCD_ADVERTISE_CLIENT_URLS"),
+    "peer-cert-file": ("peer-trusted-ca-file", "ETCD_INITIAL_ADVERTISE_PEER_URLS"),
+}
+
+
+def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[list[ValidationError], list[str]]:
+    """What is wrong with certificates that ``etcd_settings`` name: errors for those that a server is yet to use, and
+    notes for those that one uses already.
+    """
+    errors: list[ValidationError] = []
+    notes: list[str] = []
+    for spec in specs:
+        if spec.connections.files:
+            continue
+        host = observed[spec.host]
+        by_setting = {name: certificate for certificate in host.certificates for name in certificate.settings}
+        if not by_setting:
+            continue
+        environment = desired_member(spec).environment
+        uses = environment_of(host) if host.process is not None else {}
+        errors += _obstacles(spec, host, environment)
+        for name, (authorities, urls) in _LEAVES.items():
+            trusted = by_setting.get(authorities)
+            if trusted is not None and trusted.problem and uses.get(variable_of(authorities)) != trusted.path:
+                subject = f"{spec.host}: etcd_settings: {authorities}"
+                errors.append(ValidationError(subject, f"{trusted.path} {trusted.problem}.", "Replace it."))
+                continue
+            variable = variable_of(name)
+            certificate = by_setting.get(name)
+            if certificate is None or certificate.path != environment.get(variable):
+                continue
+            names = [host_of(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
+            connects = not environment.get(variable_of(name.replace("cert-file", "client-cert-file")))
+            if name == "cert-file":
+                # With these variables, trusted-ca-file is only for clients, and runs have a certificate of their own.
+                trusted = None if spec.connect_ca_path else trusted
+                connects = connects and not spec.connect_client_cert
+            problem = _problem(certificate, trusted, names, now, connects=connects)
+            leaves = certificates.readable_certificates(certificate.text)[:1]
+            if problem and uses.get(variable) != certificate.path:
+                subject = f"{spec.host}: etcd_settings: {name}"
+                errors.append(ValidationError(subject, f"{certificate.path} {problem}.", "Replace it."))
+            elif problem or any(certificates.not_after(leaf) - now < SOON for leaf in leaves):
+                notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
+    return errors, list(dict.fromkeys(notes))  # one file may be for clients and peers
+
+
+def _obstacles(
+    spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
+) -> t.Iterator[ValidationError]:
+    """Files that the user of a new unit cannot read. The former unit of a member may run as another user."""
+    is_adopted = observed.process is not None and observed.files.environment is None
+    uses = environment_of(observed)
+    for certificate in observed.certificates:
+        for name in certificate.settings if certificate.obstacle else ():
+            variable = variable_of(name)
+            if environment.get(variable) == certificate.path and (is_adopted or uses.get(variable) != certificate.path):
+                create = "" if observed.user else f"Create the system user {spec.user}, which does not exist yet. "
+                subject, values = f"{spec.host}: etcd_settings: {name}", {"create": create, "user": spec.user}
+                yield invalid("obstacle", subject, path=certificate.path, reason=certificate.obstacle, **values)
+                break
+
+
+def first_expiry(observed: ObservedHost) -> dt.datetime | None:
+    """When the first of the certificates expires that a host's server presents; ``None`` without any."""
+    presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
+    leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
+    return min(map(certificates.not_after, leaves), default=None)
+
+
+def _problem(
+    observed: ObservedCertificate,
+    authorities: ObservedCertificate | None,
+    names: t.Sequence[str],
+    now: dt.datetime,
+    *,
+    connects: bool,
+) -> str:
+    """Why others would refuse the certificate; empty if nothing is wrong.
+
+    :param connects: whether the member also connects to others with it.
+    """
+    if observed.problem or not observed.text:
+        return observed.problem
+    try:
+        certificate, *chain = certificates.read_certificates(observed.text)
+        own_names = certificates.names_of(certificate)
+        trusted = (
+            certificates.read_certificates(authorities.text) if authorities is not None and authorities.text else ()
+        )
+    except ValueError as error:
+        return f"cannot be read: {error}"
+    invalid = certificates.validity_problem(certificate, now)
+    if invalid:
+        return invalid
+    missing = [name for name in names if not matches(name, own_names)]
+    if missing:
+        return f"is not valid for {', '.join(missing)}"
+    rejected = member_problem(certificate, connects=connects)
+    if rejected:
+        return rejected
+    unread = next(filter(None, map(unreadable, trusted)), "")
+    if unread and authorities:
+        return f"is checked with {authorities.path}, which etcd cannot read: of a certificate there, {unread}"
+    if trusted and not any(certificates.is_issuer(other, leaf) for other in trusted for leaf in (certificate, *chain)):
+        return f"was not issued by an authority in {authorities.path if authorities else ''}"
+    return ""
+
+
+def matches(name: str, valid: t.Collection[str]) -> bool:
+    """Whether a certificate with these names is valid for a host name or an IP address."""
+    ip = ip_of(name)
+    if ip is not None:
+        return str(ip) in valid
+    lower = {valid_name.lower() for valid_name in valid}
+    return name.lower() in lower or f"*.{name.lower().partition('.')[2]}" in lower

@@ -1,0 +1,357 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Adds TLS to the specs of a cluster, and determines the certificates for it."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime as dt
+import functools
+import typing as t
+
+from ....module_utils._core.duration import duration_text
+from ....module_utils._core.errors import InvalidInput
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.certificate_names import is_authority
+from ..._desired import settings
+from ..._desired.tls import TlsChange, environment_of, is_managed
+from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
+from ..._planner.refusals import Refusals
+from . import certificates
+from .cluster import LEAVES, Needed, needed, previous_user, trusted_by_members, trusted_everywhere
+from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
+from .evidence import TrustedFile, agreed_authorities, trusted_files
+from .names import Names, certificate_names
+from .own import SOON, matches
+from .unmanaged import former_certificates, refuse_rejected_certificates, refuse_split_pairs
+
+
+@dataclasses.dataclass(frozen=True)
+class Secured:
+    """``specs`` with their connections. ``update`` is what must change in the directory before the plan is carried out;
+    the rest shows it as if that were done. ``notes`` are for the user. ``unfinished``: the change takes another plan.
+    ``update_notes`` name the CAs that the update takes from members.
+    """
+
+    specs: tuple[MemberSpec, ...]
+    needed: Needed
+    update: Update | None = None
+    notes: tuple[str, ...] = ()
+    unfinished: bool = False
+    update_notes: tuple[str, ...] = ()
+
+
+def secure(
+    specs: Specs,
+    observed: ObservedHosts,
+    change: TlsChange,
+    directory: Directory,
+    now: dt.datetime,
+    *,
+    complete: bool,
+    new_authority: bool = False,
+    has_lost_members: bool = False,
+    refusals: Refusals,
+) -> Secured:
+    """Give the specs of one cluster their connections.
+
+    Certificates and authorities are renewed at half of their lifetime. That can wait if this run cannot sign any.
+
+    :param complete: whether every member was observed.
+    :param new_authority: whether to replace the authorities, if no change of them is under way: by those in the
+        directory, if somebody has named it for this run and members do not know them, or else by new ones.
+    :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
+    :raises PlanRefused: there is no directory, or members trust authorities that are not in it.
+    :raises InvalidInput: a file of the directory cannot be used.
+    """
+    if not change.files:
+        return Secured(connected(specs, change, {}), Needed({}, {}))
+    if not directory.is_named:
+        refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
+
+    flags = {"complete": complete, "new_authority": new_authority, "has_lost_members": has_lost_members}
+    secured = functools.partial(_secured, specs, observed, change, directory, now, refusals, **flags)
+    try:
+        return secured(renews=True)
+    except InvalidInput as error:
+        postponed = secured(renews=False)
+        note = f"certificates are past half of their lifetime, and this run cannot renew them: {error}"
+        return dataclasses.replace(postponed, notes=(*postponed.notes, note))
+
+
+def _secured(
+    specs: Specs,
+    observed: ObservedHosts,
+    change: TlsChange,
+    directory: Directory,
+    now: dt.datetime,
+    refusals: Refusals,
+    *,
+    complete: bool,
+    new_authority: bool,
+    has_lost_members: bool,
+    renews: bool,
+) -> Secured:
+    cluster, trusts = specs[0].cluster, directory.trusts()
+    trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
+    unknown_peers = _unknown_peers(trusted, trusts)
+    agreed_peers = set(agreed_authorities(files.get(PEERS, ())))
+    replaced_peers = "".join(
+        text for text in unknown_peers if agreed_peers >= set(certificates.read_certificates(text))
+    )
+    # A member without peers needs no transition from one CA for peers to another.
+    is_explained = bool(replaced_peers or (unknown_peers and complete and len(specs) == 1))
+    adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown(trusted, trusts)
+    is_unknown = _has_unknown(trusted, trusts) or (trusted and trusts is None)
+    if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
+        _refuse_authority("the members accept", trusts, directory, refusals)
+    if not new_authority and not trusted and is_begun_elsewhere(specs, observed, trusts):
+        _refuse_authority("the hosts have the files of", trusts, directory, refusals)
+    is_trusted = trusts is not None and all(trusted_everywhere(kind, specs, observed, trusts) for kind in KINDS)
+    is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
+    former = tuple(former_certificates(specs, observed))
+    refuse_split_pairs(specs, former, refusals)
+    update = Update(
+        cluster,
+        replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
+        adopt=adopts,
+        trusted={kind: _previous_authorities(files[kind]) for kind in files},
+        former_peer=next((certificate.text for certificate in former if certificate.kind == PEERS), ""),
+        replaced_peers=replaced_peers,
+    )
+    directory_after, trusts_before = directory, trusts
+    renewal = renews and trusts is not None and directory.needs_renewal(trusts, now)
+    if trusts is None or update.replace or adopts or replaced_peers or renewal:
+        directory_after = directory.preview(update, now)
+        trusts = directory_after.trusts() or {}
+    taken_over = _taken_over(update, trusts_before, trusts)
+    _refuse_required_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
+    refuse_rejected_certificates(former, trusts, directory.path, refusals)
+    _refuse_early_joins(specs, observed, trusts, refusals)
+    may_drop_peer_ca = complete and not has_lost_members
+    certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
+    if certificates_needed.changed:
+        update = dataclasses.replace(update, forget=True)
+        directory_after = directory.preview(update, now)
+        trusts = directory_after.trusts() or {}
+        certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
+    signers = [directory_after.authority(kind, now).certificate for kind in certificates_needed.signers]
+    for signer in signers:
+        for spec in specs:
+            certificates.check_names(signer, sorted(certificates_needed.names[spec.host].signed))
+    if signers:
+        valid_from = max(now - certificates.EARLIER, *map(certificates.not_before, signers))
+        _refuse_other_clocks(observed, now, valid_from, refusals)
+    note = (
+        f"there is no other new authority yet, since the previous one is still accepted: remove {directory.path}/"
+        f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
+    )
+    notes = [note] if new_authority and is_trusted and is_changing else []
+    if has_lost_members and trusts[PEERS].previous:
+        notes.append(
+            "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
+            "It is dropped once they have rejoined, or were named in etcd_remove_members"
+        )
+    for kind, trust in trusts.items():
+        end = certificates.not_after(trust.authority)
+        if end - now < SOON:
+            notes.append(
+                f"the authority in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and all that it has signed "
+                "with it: put a certificate with the same key and name there, and run"
+            )
+    after = connected(specs, change, trusts)
+    needed_update = None if directory_after is directory else update
+    update_notes = tuple(
+        f"members go on trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
+    )
+    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes)
+
+
+def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
+    """Whether a run with other authorities has begun to create the cluster.
+
+    Of several such runs at once each may have got some hosts, and then none starts a server. The one that got the first
+    host can be run again.
+    """
+    known_authorities = {
+        spec.host: [
+            _is_known(text, trusts)
+            for text in _authorities_on(spec, observed[spec.host]).values()
+            if certificates.readable_certificates(text)
+        ]
+        for spec in specs
+    }
+    return not any(known_authorities[specs[0].host]) and not all(map(all, known_authorities.values()))
+
+
+def _authorities_on(spec: MemberSpec, observed: ObservedHost) -> dict[str, str]:
+    """The files with authorities that the collection has on a host, by path."""
+    own = f"{certificate_directory(spec.config_dir)}/"
+    return {
+        file.path: file.text for file in observed.certificates if file.path.startswith(own) and is_authority(file.path)
+    }
+
+
+def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]) -> dict[str, t.Any]:
+    """Options of the module ``certificate_files`` for one host. Removes authorities that are no longer used.
+
+    A proxy is the last to change to new files. Until then, it starts again with the former ones.
+    """
+    directory = certificate_directory(spec.config_dir)
+    used = {*environment.values(), *observed.running.values(), *(observed.files.environment or {}).values()}
+    authorities = [path.rpartition("/")[2] for path in _authorities_on(spec, observed)]
+    stale = [name for name in authorities if f"{directory}/{name}" not in used]
+    running_user = previous_user(spec, observed)
+    options = {
+        "path": directory,
+        "keys": sorted(LEAVES),
+        "absent": [] if observed.files.previous or observed.files.proxy else stale,
+        "owner": running_user or spec.user,
+        "read_only": not running_user,
+        "group_reads": bool(running_user),
+        "group": spec.group,
+        "home": spec.data_dir if spec.user else "",
+        "first": observed.files.environment is None and observed.files.bootstrap is None,
+    }
+    return {"authorities": authorities, **{name: value for name, value in options.items() if value}}
+
+
+def sign_for(
+    directory: Directory,
+    now: dt.datetime,
+    names: t.Sequence[str],
+    leaves: t.Sequence[str],
+    digests: t.Mapping[str, str],
+    refusals: Refusals,
+) -> t.Callable[[t.Mapping[str, str]], dict[str, str]]:
+    """A function that signs a host's public keys, and returns the files for the host by name.
+
+    :param leaves: the certificates to sign; others stay as they are.
+    :param digests: of the authorities that the plan was made with, by kind.
+    :raises PlanRefused: the directory has changed since.
+    """
+
+    def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
+        trusts = directory.trusts() or {}
+        if {kind: trust.digest for kind, trust in trusts.items()} != dict(digests):
+            refusals.refuse("authority-changed", directory.path)
+        files = {f"{kind}-{trust.digest}.crt": trust.text for kind, trust in trusts.items()}
+        for leaf in leaves:
+            authority = directory.authority(LEAVES[leaf], now)
+            files[f"{leaf}.crt"] = certificates.sign(authority, public_keys[leaf], names, now)
+        return files
+
+    return sign
+
+
+def connected(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSpec, ...]:
+    """The specs with their connections, which accept the authorities of ``trusts``."""
+    digests = [trusts[kind].digest if kind in trusts else "" for kind in KINDS]
+    return tuple(dataclasses.replace(spec, connections=change.connections(*digests)) for spec in specs)
+
+
+def _refuse_other_clocks(
+    observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals
+) -> None:
+    """Refuse to sign certificates that hosts would not accept yet, or not for long."""
+    for host, observed_host in observed.items():
+        difference = observed_host.clock - now.timestamp()
+        is_early = observed_host.clock < valid_from.timestamp()
+        if observed_host.clock and (is_early or difference > certificates.EARLIER.total_seconds()):
+            side = "behind" if difference < 0 else "ahead of"
+            refusals.add("clocks-differ", host, difference=duration_text(abs(difference)), side=side)
+    refusals.raise_if_any()
+
+
+def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, refusals: Refusals) -> None:
+    """Refuse new members that the others would reject: members join before the others accept a new authority."""
+    trust = trusts[PEERS]
+    joining = [spec.host for spec in specs if not environment_of(observed[spec.host])]
+    if joining and trust.uncrossed and not trusted_everywhere(PEERS, specs, observed, trusts):
+        refusals.refuse("authority-missing/join", ", ".join(joining))
+
+
+def _refuse_required_names(
+    specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names], refusals: Refusals
+) -> None:
+    """Refuse certificates without the names that members require of each other, by their settings now or then."""
+    for spec in specs if len(specs) > 1 else ():
+        running = environment_of(observed[spec.host])
+        former = {} if is_managed(spec, running) else running
+        for environment in (settings.environment(spec.settings), former):
+            hostnames = environment.get("ETCD_PEER_CERT_ALLOWED_HOSTNAME", "").split(",")
+            if environment.get("ETCD_PEER_CERT_ALLOWED_CN"):
+                name, code = "peer-cert-allowed-cn", "variable-invalid/common-name"
+            elif any(hostnames) and not all(
+                any(matches(hostname, own.signed) for hostname in hostnames) for own in names.values()
+            ):
+                name, code = "peer-cert-allowed-hostname", "variable-invalid/hostname"
+            else:
+                continue
+            refusals.add(code, f"{spec.host}: etcd_settings: {name}", hostnames=" or ".join(hostnames))
+            break
+    refusals.raise_if_any()
+
+
+def _unknown_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
+    """Return the members' files with CAs for peers that another cluster may have replaced in a common directory.
+
+    Such a directory has all of the members' CAs for clients, unlike another cluster's directory or an older copy.
+    """
+    clients = "".join(trusted.get(CLIENTS, ()))
+    if trusts is None or not clients or not all(_known_authorities(clients, trusts)):
+        return []
+    return [text for text in trusted[PEERS] if not _is_known(text, trusts)]
+
+
+def _previous_authorities(files: t.Sequence[TrustedFile]) -> str:
+    """Return the CAs that members keep trusting if the user replaces CAs that the directory does not have.
+
+    These are the CAs that most members agree on. Without any, as with a single member, the user's request covers what
+    the members report, and the plan shows it.
+    """
+    reported = [file for file in files if file.is_intact] or files
+    authorities = agreed_authorities(files) or [
+        authority for file in reported for authority in certificates.readable_certificates(file.text)
+    ]
+    return "".join(map(certificates.to_pem, dict.fromkeys(authorities)))
+
+
+def _taken_over(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
+    """Describe the CAs that an update copies from members into the directory."""
+    reported = "".join((*update.trusted.values(), update.replaced_peers))
+    previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
+    return [
+        ascii(certificates.read_certificates(text)[0].subject.rfc4514_string())
+        for text in previous
+        if text in reported and not _is_known(text, before)
+    ]
+
+
+def _has_unknown(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:
+    """Whether members accept authorities of some kind of which the directory has none."""
+    return any(texts and not any(_is_known(text, trusts) for text in texts) for texts in trusted.values())
+
+
+def _refuse_authority(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:
+    state = "is missing from" if trusts is None else "is not the one in"
+    aside = "" if trusts is None else f"move {directory.path} aside and "
+    refusals.refuse("authority-missing/directory", directory.path, location=location, state=state, aside=aside)
+
+
+def _is_known(text: str, trusts: Trusts | None) -> bool:
+    """Whether the directory has one of the authorities in a text."""
+    return any(_known_authorities(text, trusts))
+
+
+def _known_authorities(text: str, trusts: Trusts | None) -> list[bool]:
+    """Whether the directory has it, for each of the authorities in a text."""
+    trusted = [
+        certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)
+    ]
+    return [
+        any(certificates.has_same_key(certificate, other) for other in trusted)
+        for certificate in certificates.read_certificates(text)
+    ]

@@ -1,0 +1,139 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether members with certificates of another tool can change to those of the collection while they serve.
+
+During the change some members have their former certificates, and others have new ones. All of them and applications
+must accept each other, which works if the former authority issues the new certificates. Pure but for ``cryptography``.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.settings.flags import variable_of
+from ..._desired.tls import is_managed
+from ..._desired.variables import ObservedHosts, Specs, certificate_directory
+from ..._planner.refusals import Refusals
+from . import certificates
+from .directory import CLIENTS, PEERS, Trust, Trusts
+
+_PREFIXES = {CLIENTS: "", PEERS: "peer-"}
+_LEAVES = ("server.crt", "peer.crt")  # as the collection names them
+_LISTENERS = {CLIENTS: "ETCD_LISTEN_CLIENT_URLS", PEERS: "ETCD_LISTEN_PEER_URLS"}
+
+
+@dataclasses.dataclass(frozen=True)
+class FormerCertificate:
+    """What a running member with certificates of another tool presents at one port, and which authorities it accepts.
+
+    ``path`` is the file of the certificate, ``key_path`` that of its key, and ``trusted_path`` that of the authorities,
+    empty if it has none. The texts are empty if they could not be read.
+    """
+
+    host: str
+    kind: str
+    path: str
+    key_path: str
+    text: str
+    trusted_path: str
+    trusted: str
+
+
+def former_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[FormerCertificate]:
+    """Those of all running members, for each kind of connection that has TLS."""
+    for spec in specs:
+        host = observed[spec.host]
+        if host.process is None or host.unused or is_managed(spec, host.process.environment):
+            continue
+        environment = host.process.environment
+        # The files in use come first.
+        texts = {name: file.text for file in reversed(host.certificates) for name in file.settings}
+        for kind, prefix in _PREFIXES.items():
+            if "https:" in environment.get(_LISTENERS[kind], ""):
+                names = (f"{prefix}cert-file", f"{prefix}trusted-ca-file")
+                paths = [environment.get(variable_of(name), "") for name in names]
+                own, trusted = (texts.get(name, "") if path else "" for name, path in zip(names, paths))
+                key_path = environment.get(variable_of(f"{prefix}key-file"), "")
+                yield FormerCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
+
+
+def refuse_split_pairs(specs: Specs, former: t.Sequence[FormerCertificate], refusals: Refusals) -> None:
+    """Refuse to replace a certificate in use, but not its key: etcd reads both for each connection."""
+    directories = {spec.host: certificate_directory(spec.config_dir) for spec in specs}
+    for certificate in former:
+        directory, _slash, name = certificate.path.rpartition("/")
+        key = f"{certificate.path[: -len('.crt')]}.key"
+        if directory == directories[certificate.host] and name in _LEAVES and certificate.key_path != key:
+            refusals.add(
+                "variable-invalid/tls-key",
+                f"{certificate.host}: etcd_tls",
+                host=certificate.host,
+                path=certificate.path,
+                key_path=certificate.key_path,
+                key=key,
+            )
+    refusals.raise_if_any()
+
+
+def refuse_rejected_certificates(
+    former: t.Sequence[FormerCertificate], trusts: Trusts, directory: str, refusals: Refusals
+) -> None:
+    """Refuse new certificates that members or applications would reject as long as some have their former ones.
+
+    :param trusts: what members are to accept, and the authorities that sign for them.
+    """
+    issued: dict[str, list[FormerCertificate]] = {}
+    accepted: dict[str, dict[str, None]] = {}
+    unfounded: dict[str, dict[str, None]] = {}
+    without = [certificate.host for certificate in former if certificate.kind == PEERS and not certificate.trusted_path]
+    for certificate in former:
+        if certificate.host in without or not certificate.path:
+            continue
+        if not certificates.has_issued(trusts[certificate.kind].authority, certificate.text):
+            issued.setdefault(certificates.issuer_name(certificate.text), []).append(certificate)
+        elif certificate.kind == CLIENTS and not _includes(trusts[CLIENTS], certificate.trusted):
+            accepted.setdefault(certificate.trusted_path, {})[certificate.host] = None
+        elif certificate.kind == PEERS and not _is_accepted(trusts[PEERS], certificate.trusted):
+            unfounded.setdefault(certificate.trusted_path, {})[certificate.host] = None
+    for path, rejecting in unfounded.items():
+        refusals.add(
+            "authority-missing/chain",
+            directory,
+            rejecting=", ".join(rejecting),
+            path=path,
+            clients=CLIENTS,
+            peers=PEERS,
+        )
+    if without:
+        refusals.add("authority-missing/untrusted", ", ".join(without))
+    for issuer, by_issuer in issued.items():
+        name = CLIENTS if any(certificate.kind == CLIENTS for certificate in by_issuer) else PEERS
+        hosts = dict.fromkeys(certificate.host for certificate in by_issuer)
+        refusals.add("authority-missing/issuer", directory, hosts=", ".join(hosts), issuer=issuer, name=name)
+    for path, accepting in accepted.items():
+        refusals.add("authority-missing/clients", directory, accepting=", ".join(accepting), path=path)
+    refusals.raise_if_any()
+
+
+def _is_accepted(trust: Trust, text: str) -> bool:
+    """Whether members that accept the authorities in a text accept what the present one signs, with its chain."""
+    before = certificates.readable_certificates(text)
+    if not before:
+        return True
+    chain = certificates.intermediates((trust.authority, *certificates.read_certificates(trust.text)))
+    return any(
+        certificates.has_same_key(accepted, authority) or certificates.is_issuer(accepted, authority)
+        for accepted in before
+        for authority in (trust.authority, *chain)
+    )
+
+
+def _includes(trust: Trust, text: str) -> bool:
+    """Whether members will accept all authorities in a text. An empty one has not been read, as it is too long."""
+    before, after = map(certificates.readable_certificates, (text, trust.text))
+    if not before:
+        return not text
+    return all(any(certificates.has_same_key(authority, other) for other in after) for authority in before)

@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The DNS records for the clusters of an inventory that use ``etcd_bootstrap: dns``.
+
+Pure. Names, addresses and ports only depend on inventory variables, so that they do not depend on a run's limit.
+Whether the records are for http or https depends on what the members serve, if the run has observed any of them.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.model import ObservedHost, ValidationError, decode
+from .errors import invalid
+from .parse import tls_mode, to_dict, to_list
+from .tls import NONE, OWN_SETTINGS, SCHEMES, TLS, environment_of
+from .validate_host import dns_faults
+from .variables import plain_name, served_addresses, str_list
+
+Variables = t.Mapping[str, t.Any]
+
+# The result of the role's observation.
+_OBSERVED = "__etcd_observed"
+
+
+def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
+    """The value of ``dnsmasq_etcd_domains`` for the role ``dnsmasq``, in the order of the hosts.
+
+    :param hosts: names of inventory hosts with their variables.
+    :raises InvalidInput: variables are not valid; with all errors.
+    """
+    servers_by_domain: dict[tuple[str, str], list[tuple[Variables, dict[str, t.Any]]]] = {}
+    errors: list[ValidationError] = []
+    for host, variables in hosts:
+        if str(variables.get("etcd_bootstrap", "static")) != "dns":
+            continue
+        wrong, domain, service_name, server = _server(host, variables)
+        errors += (dataclasses.replace(error, subject=f"{host}: {error.subject}") for error in wrong)
+        servers_by_domain.setdefault((domain, service_name), []).append((variables, server))
+    if errors:
+        listed = "\n".join(f"  * {error}" for error in errors)
+        raise InvalidInput(f"Cannot create DNS records, since variables are not valid:\n{listed}")
+    return [
+        {
+            "domain": domain,
+            "service_name": service_name,
+            **_tls([variables for variables, _server in members]),
+            "servers": [server for _variables, server in members],
+        }
+        for (domain, service_name), members in servers_by_domain.items()
+    ]
+
+
+def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
+    """Whether members use TLS with each other, and whether clients do.
+
+    Where clients may do without TLS, the records are theirs: a client that finds both kinds tries both, and fails at
+    https without a certificate.
+    """
+    settings = [_settings(variables.get("etcd_settings")) for variables in members]
+    running = list(filter(None, map(_environment, members)))
+    own = any(values.get(name) is not None for values in settings for name in OWN_SETTINGS)
+    # Without etcd_tls, only a new cluster changes to TLS.
+    mode = tls_mode(members[0].get("etcd_tls")) or (NONE if own or running else TLS)
+
+    def schemes(setting: str, default: t.Sequence[str]) -> set[str]:
+        urls = [url for values in settings for url in str_list(values.get(setting))]
+        return _schemes(urls) or set(default)
+
+    peers = "https" if "https" in schemes("listen-peer-urls", ("http",) if mode == NONE else ("https",)) else "http"
+    clients = "http" if "http" in schemes("advertise-client-urls", SCHEMES[mode]) else "https"
+    return {
+        "tls": _served(running, "ETCD_LISTEN_PEER_URLS", peers) == "https",
+        "client_tls": _served(running, "ETCD_ADVERTISE_CLIENT_URLS", clients) == "https",
+    }
+
+
+def _environment(variables: Variables) -> t.Mapping[str, str]:
+    """The environment of a member's server; empty if there is none, or it was not observed in this run."""
+    server = (variables.get(_OBSERVED) or {}).get("server")
+    return environment_of(decode(ObservedHost, server)) if server else {}
+
+
+def _served(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
+    """The scheme that most running members serve, and the desired one if that is equal."""
+    served = [_schemes(environment.get(setting, "").split(",")) for environment in running]
+    other = "http" if desired == "https" else "https"
+    return max((desired, other), key=lambda scheme: sum(scheme in schemes for schemes in served))
+
+
+def _schemes(urls: t.Iterable[str]) -> set[str]:
+    return {url.strip().partition(":")[0] for url in urls}
+
+
+def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
+    """The settings. A dictionary is not copied: Ansible evaluates each value when it is read, and other settings may
+    use facts that are not known yet.
+
+    :raises ValueError: it is not a dictionary.
+    """
+    return value if isinstance(value, dict) else to_dict(value)
+
+
+def _server(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
+    """Errors, domain, service name, and the member's own entry."""
+    # Empty variables count as unset, as in the role.
+    domain = plain_name(str(variables.get("etcd_dns_domain") or ""))
+    service_name = str(variables.get("etcd_dns_service_name") or "")
+    name = str(variables.get("etcd_address") or f"{variables.get('etcd_name') or host}.{domain}")
+    listed = variables.get("etcd_dns_addresses") or ()
+    addresses = [str(address) for address in to_list(listed if isinstance(listed, (list, tuple)) else str(listed))]
+    errors = list(dns_faults(domain=domain, service_name=service_name, address=name, addresses=addresses))
+    ports = {}
+    for kind, default in (("peer_port", 2380), ("client_port", 2379)):
+        text = str(variables.get(f"etcd_{kind}") or default)
+        if re.match(r"[0-9]{1,5}\Z", text) and 1 <= int(text) <= 65535:
+            ports[kind] = int(text)
+        else:
+            errors.append(invalid("port", f"etcd_{kind}", port=repr(text)))
+    for variable, reader, kind in (
+        ("etcd_tls", tls_mode, "true, optional or false"),
+        ("etcd_settings", _settings, "a dictionary of etcd's settings"),
+    ):
+        try:
+            reader(variables.get(variable))
+        except ValueError:
+            errors.append(ValidationError(variable, f"{variables.get(variable)!r} is not {kind}."))
+    reached_at = str(variables.get("ansible_host") or host)
+    server = {"name": plain_name(name), "addresses": list(served_addresses(addresses, reached_at)), **ports}
+    return errors, domain, service_name, server

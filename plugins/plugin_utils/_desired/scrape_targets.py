@@ -1,0 +1,70 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where Prometheus finds the metrics of members, from inventory variables. Pure."""
+
+from __future__ import annotations
+
+import collections
+import typing as t
+import urllib.parse
+
+from ...module_utils._core.address import bracketed, is_loopback
+from ...module_utils._core.errors import InvalidInput
+from .parse import tls_mode, to_dict
+from .tls import NONE, OPTIONAL, TLS
+from .variables import str_list
+
+
+def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
+    """One target for each member, with its labels. A proxy would show the metrics of any member.
+
+    :param hosts: names of inventory hosts with their variables.
+    :raises InvalidInput: a variable of a host is not valid.
+    """
+    groups: list[dict[str, t.Any]] = []
+    members: dict[str, int] = {}
+    names = collections.Counter(_named(host, variables) for host, variables in hosts)
+    for host, variables in hosts:
+        cluster, name = _named(host, variables)
+        members[cluster] = members.get(cluster, 0) + 1
+        address = str(variables.get("etcd_address") or variables.get("ansible_host") or host)
+        try:
+            size = int(str(variables.get("etcd_discovery_size") or 0))
+            scheme, port = _listens(variables, address)
+        except ValueError:
+            read = "etcd_tls, etcd_settings, etcd_client_port or etcd_discovery_size"
+            raise InvalidInput(f"{host}: {read} is not valid.", remedy="Correct it.") from None
+        if str(variables.get("etcd_bootstrap")) == "discovery" and members[cluster] > size > 0:
+            continue
+        # Members of two clusters can have one name, such as those of two inventories.
+        instance = name if names[cluster, name] == 1 else host
+        labels = {"cluster": cluster, "instance": instance, "__scheme__": scheme}
+        if variables.get("etcd_datacenter"):
+            labels["datacenter"] = str(variables["etcd_datacenter"])
+            if port == int(str(variables.get("etcd_client_port") or 2379)):
+                raise InvalidInput(
+                    f"{host}: while its data center stands by, no metrics can be reached at the port for clients.",
+                    remedy="Set listen-metrics-urls in etcd_settings, for example to http://0.0.0.0:2381.",
+                )
+        groups.append({"targets": [f"{bracketed(address)}:{port}"], "labels": labels})
+    return groups
+
+
+def _named(host: str, variables: t.Mapping[str, t.Any]) -> tuple[str, str]:
+    """The names of a host's cluster and member."""
+    return str(variables.get("etcd_cluster_name") or "etcd"), str(variables.get("etcd_name") or host)
+
+
+def _listens(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
+    """Scheme and port of the metrics: those of ``listen-metrics-urls`` that others reach, or else of clients."""
+    settings = to_dict(variables.get("etcd_settings") or {})
+    for setting in ("listen-metrics-urls", "advertise-client-urls", "listen-client-urls"):
+        for url in str_list(settings.get(setting)):
+            parts = urllib.parse.urlsplit(url.strip())
+            if parts.port and not is_loopback(parts.hostname or ""):
+                return parts.scheme, parts.port
+    local = is_loopback(address) or is_loopback(str(variables.get("etcd_listen_address") or address))
+    plain = (tls_mode(variables.get("etcd_tls")) or (NONE if local else TLS)) in (NONE, OPTIONAL)
+    return "http" if plain else "https", int(str(variables.get("etcd_client_port") or 2379))

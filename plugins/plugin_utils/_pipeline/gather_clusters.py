@@ -1,0 +1,202 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a run knows of its clusters: their hosts, and the variables of these for each version that a cluster runs.
+
+Runs on the controller.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.errors import InvalidInput, Refused
+from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.version import Version
+from .._ansible.hosts import PlayHost
+from .._ansible.inventory_dir import shared
+from .._desired.datacenters import with_roles
+from .._desired.errors import fatal, invalid
+from .._desired.former_settings import settings_in
+from .._desired.member import joining_address, unset_version, with_newer_data
+from .._desired.parse import read
+from .._desired.validate_cluster import check_clusters
+from .._desired.variables import MemberSpec
+from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
+from .._planner.refusals import refusal_headline
+from .._planner.upgrade_steps import versions_on_the_way
+from .split_by_host import Cluster
+
+# The variables of a host, by the fields of its spec, for a version and a default address.
+Evaluate = t.Callable[[str, str, str], t.Mapping[str, t.Any]]
+
+
+def gather(
+    name: str,
+    hosts: t.Sequence[PlayHost],
+    errors: t.Sequence[ValidationError],
+    evaluate: Evaluate,
+    *,
+    operation: str = CONVERGE,
+    rounds: int = 0,
+) -> Cluster:
+    """What a run knows of one cluster. ``hosts`` are those of all clusters, and ``errors`` concern this one and others.
+
+    :param rounds: how many plans this run has made for it before.
+    :raises Refused: one of its hosts has failed.
+    """
+    members = [host for host in hosts if host.known.cluster == name]
+    absent = [host for host in members if host.absent]
+    failed = [host.known.host for host in absent if host.failed]
+    if failed:
+        headline = refusal_headline(name, again=rounds > 0)
+        raise fatal("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
+    observed = {host.known.host: host.observed for host in members if host.observed is not None}
+    present = [host for host in members if host.known.host in observed]
+    steps, found = describe(present, observed, evaluate, in_steps=operation == CONVERGE)
+    changes = operation in (RESTORE, SWITCHOVER)
+    first, *later = (with_roles(in_one_place(specs), observed, changes=changes) for specs in steps)
+    return Cluster(
+        name,
+        first,
+        observed,
+        tuple(AbsentHost(host.known.host, host.known.name, host.absent) for host in absent),
+        tuple(host.known.name for host in hosts if host.known.cluster != name),
+        (*errors, *found),
+        rounds,
+        operation,
+        later=tuple(later),
+    )
+
+
+def describe(
+    members: t.Sequence[PlayHost], observed: t.Mapping[str, ObservedHost], evaluate: Evaluate, *, in_steps: bool
+) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
+    """The specs of a cluster's observed hosts for each version that it is going to run, and the errors in them.
+
+    The last ones are as desired. Without ``in_steps`` there are no others.
+
+    Variables are evaluated again for another version than before. That of a host without ``etcd_version`` depends on
+    its cluster, and so does the address of one without a member and without ``etcd_address``.
+    """
+    errors: dict[ValidationError, None] = {}
+
+    def spec_of(host: PlayHost, version: str) -> MemberSpec | None:
+        known = host.known
+        address = joining_address(observed[known.host], observed.values()) or host.address
+        if (version, address) == (str((host.spec or {}).get("version")), host.address):
+            spec, wrong = host.parsed_spec
+        else:
+            spec, wrong = read(known.host, known.machine, evaluate(known.host, version, address))
+        errors.update(dict.fromkeys(wrong))
+        return spec
+
+    specs: list[tuple[PlayHost, MemberSpec]] = []
+    for host in members:
+        spec = spec_of(host, str((host.spec or {}).get("version")))
+        if spec is not None and host.follows:
+            spec = spec_of(host, unset_version(spec, observed[spec.host], observed.values()))
+        if spec is not None:
+            specs.append((host, spec))
+    steps = [
+        [
+            dataclasses.replace(former, settings=settings_in(Version.parse(former.version), former.settings))
+            for host, spec in specs
+            for former in [spec_of(host, version_at(version, spec.version, host.version))]
+            if former is not None
+        ]
+        for version in (versions_between(specs) if in_steps else ())
+    ]
+    desired = [with_newer_data(spec, observed[spec.host]) for _host, spec in specs]
+    return [*steps, desired], tuple(errors)
+
+
+def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
+    """The versions that a cluster runs on the way to the desired one, if an upgrade takes several steps.
+
+    Only releases that the collection installs can be there beforehand. A cluster without a quorum, or one that is to be
+    adopted, has its present version in the first step.
+    """
+    present = list(filter(None, (Version.parse_or_none(host.version) for host, _spec in members)))
+    desired = list(filter(None, (Version.parse_or_none(spec.version) for _host, spec in members)))
+    if not present or not desired or not all(spec.managed_release for _host, spec in members):
+        return ()
+    through = filter(None, map(Version.parse_or_none, members[0][1].upgrade_through))
+    versions = versions_on_the_way(min(present), max(desired), through)
+    running = [host.observed for host, _spec in members if host.version and host.observed is not None]
+    serves = any(observed.local is not None and observed.local.members for observed in running)
+    is_managed = all(observed.files.environment is not None for observed in running)
+    return tuple(map(str, versions if (serves and is_managed) or not versions else (min(present), *versions)))
+
+
+def version_at(step: str, desired: str, present: str) -> str:
+    """The version of a host at a step of its cluster: no step takes it back, or beyond what is desired."""
+    versions = [Version.parse_or_none(text) for text in (step, desired, present)]
+    ahead = min(filter(None, versions[:2]))
+    return str(max(ahead, versions[2] or ahead))
+
+
+def in_one_place(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
+    """The specs with the same directories on the controller, though the hosts may be in several inventories."""
+    places = {name: shared([getattr(spec, name) for spec in specs]) for name in ("tls_dir", "backup_fetch_dir")}
+    changes: dict[str, t.Any] = {name: path for name, path in places.items() if path}
+    return tuple(dataclasses.replace(spec, **changes) for spec in specs)
+
+
+def read_spec(host: PlayHost) -> MemberSpec | None:
+    """Return the spec of a host, or ``None`` if the host is absent or has errors, which its cluster's plan reports."""
+    return host.parsed_spec[0]
+
+
+def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
+    """What different clusters share by mistake, such as a port, by the names of these clusters."""
+    errors: dict[str, list[ValidationError]] = {}
+    for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), divided(hosts)):
+        for cluster, problems in found.items():
+            errors.setdefault(cluster, []).extend(problems)
+    return errors
+
+
+def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...]]:
+    """Find clusters whose hosts have different values of ``etcd_cluster_name``. A plan for one of these names could
+    stop a majority of the members. Returns the errors by each of these names.
+
+    Clusters are compared by the IDs of all members. Clusters of one that were created at localhost may all have the
+    same IDs.
+    """
+    clusters_by_members: dict[frozenset[str], dict[str, list[str]]] = {}
+    for host in hosts:
+        local = host.observed.local if host.observed is not None else None
+        members = frozenset(member.id for member in (local.members or local.last_known or ())) if local else frozenset()
+        if len(members) > 1:
+            clusters_by_members.setdefault(members, {}).setdefault(host.known.cluster, []).append(host.known.host)
+    errors: dict[str, tuple[ValidationError, ...]] = {}
+    for names in clusters_by_members.values():
+        if len(names) > 1:
+            listed = " and ".join(f"{name} ({', '.join(theirs)})" for name, theirs in names.items())
+            error = invalid("etcd_cluster_name/several", listed=listed)
+            errors.update(dict.fromkeys(names, (error,)))
+    return errors
+
+
+def refuse(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
+    """:raises InvalidInput: if there are any errors; with all of them."""
+    if errors:
+        count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"
+        listed = "\n".join(f"  * {error}" for error in errors)
+        kept = refusal_headline(cluster.name, again=cluster.round > 0)
+        refusals = [
+            {"code": "variable-invalid", "subject": error.subject, "reason": error.problem, "remedy": error.remedy}
+            for error in errors
+        ]
+        raise InvalidInput(f"{kept}, {count} in the variables:\n{listed}", refusals=refusals)
+
+
+def is_complete(cluster: Cluster) -> bool:
+    """Whether every member that etcd lists was observed."""
+    observed_members = {observed.data.member_id for observed in cluster.observed.values()}
+    listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
+    return not cluster.absent and listed <= observed_members

@@ -1,0 +1,301 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A host's step → the calls of modules that carry it out, in order.
+
+Pure: each call is yielded, and its result is sent back. The role, the simulation and the integration tests run the same
+code.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+
+from ...module_utils._core.address import bracketed
+from ...module_utils._core.duration import moment_text
+from ...module_utils._core.errors import Refused
+from ...module_utils._core.model import size_text
+from .._desired.errors import fatal
+from .._planner.plan import (
+    BACKUP,
+    CERTIFY,
+    DEFRAGMENT,
+    DESTROY,
+    RESTORE,
+    RESTORE_KEYS,
+    SWITCHOVER,
+    USAGE,
+    HostPlan,
+    Step,
+)
+from .._planner.planner import step_text
+
+Result = t.Mapping[str, t.Any]
+# The module for each step of an operation, with its state.
+_OPERATIONS = {
+    BACKUP: ("snapshot", ""),
+    DEFRAGMENT: ("defragment", ""),
+    USAGE: ("usage_info", ""),
+    RESTORE_KEYS: ("restore_keys", ""),
+    SWITCHOVER: ("switchover", ""),
+    "provide": ("restore", "provided"),
+    "prepare": ("restore", "prepared"),
+    RESTORE: ("restore", "placed"),
+    "verify": ("restore", "verified"),
+    "stop": ("server", "stopped"),
+}
+# Public keys by name to certificates by the name of their file.
+Sign = t.Callable[[t.Mapping[str, str]], t.Dict[str, str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Call:
+    """A module of this collection to run on the host, with its options.
+
+    ``upload`` are options that name files on the controller. ``fetch`` are options for which the module gets a
+    directory on the host, with the directory on the controller for the files that it leaves there.
+    """
+
+    module: str
+    options: dict[str, t.Any]
+    upload: dict[str, str] = dataclasses.field(default_factory=dict)
+    fetch: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+# What the module reconnect takes of a member's and its server's options.
+_RECONNECT_OPTIONS = {
+    *("ca_path", "client_cert", "client_key", "cluster_id", "service", "deployment", "config_dir", "data_dir"),
+    *("release_dir", "procfile_dir", "procfile_runner", "owner", "group", "start_timeout"),
+}
+_CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
+_SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
+_STRANGERS = 20.0  # seconds to wait for members that may be gone for good
+_REPORT = 30.0  # seconds after which a run shows how far a server is that has much data to copy or to read
+Calls = t.Generator[Call, Result, None]
+
+
+@dataclasses.dataclass(frozen=True)
+class Timing:
+    """``simultaneous``: other servers of the cluster start at the same time. For the rest see the module ``server``."""
+
+    simultaneous: bool = False
+    phase: str = "turn"
+    return_after: float = 0.0
+    failed_peers: tuple[str, ...] = ()
+
+
+def take_turn(
+    plan: HostPlan,
+    step: Step,
+    timing: Timing,
+    *,
+    discovery: t.Mapping[str, str] | None = None,
+    secrets: t.Mapping[str, str] | None = None,
+    sign: Sign | None = None,
+    check_mode: bool = False,
+) -> Calls:
+    """Yield the calls of a step, in order. In the phase ``wait`` only those after the start.
+
+    ``discovery`` are variables that the discovery token adds to a first start, ``secrets`` the confidential ones.
+    ``sign`` issues the certificates for the host's public keys. In check mode the membership is not changed, and the
+    plan has already validated it.
+    """
+    if step.action == CERTIFY:
+        created = yield Call("certificate_files", plan.certificate_files)
+        if sign is not None and not check_mode:
+            yield Call("certificate_files", {**plan.certificate_files, "files": sign(created["public_keys"])})
+        return
+    if step.action in _OPERATIONS and timing.phase != "wait":
+        snapshot = (yield from _operate(plan, step)).get("snapshot") or {}
+        if plan.upgrade and step.action == BACKUP and snapshot.get("problem"):
+            raise fatal("upgrade", Refused, version=plan.upgrade[1], problem=snapshot["problem"])
+    if step.action in _OPERATIONS and (step.action != RESTORE or check_mode):
+        return
+    if "peer_urls" in step.options and timing.phase != "wait":
+        yield _reconnect(plan, step)
+        if check_mode:
+            return
+    joined: Result = {}
+    if timing.phase != "wait":
+        joined = yield from _before_start(plan, step, check_mode=check_mode)
+    if step.action in ("remove", DESTROY):
+        return
+    options = _server_options(plan, step, timing, joined, discovery or {}, secrets or {}, check_mode=check_mode)
+    started = yield from _start(options, timing)
+    if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
+        yield _member(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
+
+
+def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
+    """Start the server, and wait for it as long as something moves."""
+    started = yield Call("server", options)
+    while started.get("job"):  # its data is being copied to another disk
+        started = yield Call("server", {**options, "return_after": _REPORT, "job": started["job"]})
+    while started.get("waiting") and not timing.return_after:
+        again = _REPORT if started.get("progress") else 0.0
+        started = yield Call("server", {**options, "phase": "wait", "return_after": again})
+    return started
+
+
+def _operate(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
+    """Carry out an operation's step, after making the snapshot whose keys the host writes, if it has none yet."""
+    options = dict(step.options)
+    if "provide" in options:
+        provided = yield Call("restore", {**plan.operation, "state": "provided", **options.pop("provide")})
+        if "kept" not in provided:  # a rehearsal ends if programs are missing
+            return provided
+        options.update(snapshot=provided["kept"], discard=True)
+    return (yield _operation(plan, dataclasses.replace(step, options=options)))
+
+
+def _operation(plan: HostPlan, step: Step) -> Call:
+    """The call that carries out a step of a backup, a restore or a defragmentation."""
+    module, state = _OPERATIONS[step.action]
+    if step.action in (USAGE, RESTORE_KEYS, SWITCHOVER):
+        connection = {name: plan.member[name] for name in _CONNECTION if name in plan.member}
+        if "moment" in step.options:
+            connection.update({name: plan.operation[name] for name in ("config_dir", "service")})
+        uploads = step.action == RESTORE_KEYS and not {"snapshot", "moment"}.intersection(step.options)
+        return Call(module, {**connection, **step.options}, upload={"snapshot": plan.local} if uploads else {})
+    if module == "server":
+        return Call(module, {**plan.server, "state": state})
+    options = {**plan.operation, **({"state": state} if state else {}), **step.options}
+    if step.action == BACKUP:
+        return Call(module, options, fetch={"fetch": plan.local} if plan.local else {})
+    if state == "provided":
+        return Call(module, options, fetch={"copy_to": posixpath.dirname(plan.local)} if "copy_to" in options else {})
+    uploads = state == "prepared" and not {"snapshot", "keep", "size"}.intersection(step.options)
+    ids = {"former_ids_file": f"{plan.local}.ids"} if "former_ids_file" in step.options else {}
+    return Call(module, options, upload={"snapshot": plan.local, **ids} if uploads else {})
+
+
+def _look_for_lost(plan: HostPlan) -> Call:
+    """The call that says whether the repository has backups of a cluster in whose place a new one starts."""
+    identity = {
+        "addresses": [f"{bracketed(member['host']).lower()}:{member['port']}" for member in plan.expected],
+        "members": [member["name"] for member in plan.expected],
+    }
+    return Call("restore", {"state": "listed", "source": "restic", "cluster": plan.cluster, "identity": identity})
+
+
+def _reconnect(plan: HostPlan, step: Step) -> Call:
+    """The call that connects the members of a cluster at new addresses, before this one starts as usual."""
+    options = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
+    desired = plan.desired
+    server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}
+    return Call("reconnect", {**options, **server, "endpoints": list(plan.peers), **step.options})
+
+
+def outcome(cluster: str, step: Step, result: Result) -> str:
+    """What a step has found out, for the person who started the run; usually empty."""
+    snapshot = result.get("snapshot") or {}
+    if step.action == BACKUP and snapshot:
+        proof = snapshot["problem"] or "the same content as the members"
+        what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {size_text(snapshot['size'])}, {proof}"
+        lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
+        return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
+    lines = []
+    if step.action in ("provide", RESTORE_KEYS) and snapshot:
+        proof = snapshot["problem"] or "the same content as the members then"
+        lines.append(f"revision {snapshot['revision']:,} of {moment_text(snapshot['time'])}, {proof}")
+    if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
+        lines.append(result["msg"])
+    if step.action == "prepare" and "revision" in result:
+        lines.append(f"etcd starts with the snapshot, which has revision {result['revision']:,}")
+    return "\n".join(f"cluster {cluster}: {line}" for line in lines)
+
+
+def setback(plan: HostPlan, step: Step, result: Result) -> str:
+    """Where an upgrade over several minor versions has ended; empty if it has not."""
+    if not plan.upgrade or not result.get("failed"):
+        return ""
+    before, after = plan.upgrade
+    end = f"on {step.host}"
+    if step.action == BACKUP:
+        end = f"before any server was changed: the cluster stays at {before}"
+    elif result.get("rolled_back"):
+        end = f"on {step.host}, which runs as before: the cluster stays at {before}"
+    return f"cluster {plan.cluster}: the step to {after} has failed {end}. Run again to go on from there"
+
+
+def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
+    """What comes before the server starts: above all, changes of the membership and decommissioning. Returns the result
+    of adding the member, if any.
+    """
+    if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
+        yield _look_for_lost(plan)
+    joined: Result = {}
+    options: dict[str, t.Any]
+    peer_urls = list(plan.desired.peer_urls)
+    if step.remove and not check_mode:
+        options = {"unless_healthy": True} if step.unless_healthy else {}
+        if step.action == "remove" and not step.decommission:
+            options["config_dir"] = plan.desired.config_dir
+        yield _member(plan, id=step.remove, state="absent", **options)
+    if step.decommission:
+        only_if = {"last_index": step.last_index, "member_id": step.data_id, "unused": step.unused}
+        yield Call("server", {**plan.server, "state": "absent", **only_if, **step.options})
+    if step.add and not check_mode:
+        options = {"wait_timeout": min(plan.member["wait_timeout"], _STRANGERS)} if step.strangers else {}
+        joined = yield _member(plan, peer_urls=peer_urls, state=step.add, **options)
+    if step.move and not check_mode:
+        options = {"id": step.member_id, "peer_urls": peer_urls, "state": "learner" if step.promote else "voter"}
+        # A server that needs no restart already listens there.
+        yield _member(plan, **options, **({"allow_downtime": True} if step.action == "sync_files" else {}))
+    if plan.has_proxy and (step.starts_new_member or step.action == DESTROY):
+        yield Call("proxy", {"service": f"{plan.desired.service}-proxy", "state": "absent"})
+    return joined
+
+
+def _member(plan: HostPlan, **options: t.Any) -> Call:
+    return Call("member", {**plan.member, **options})
+
+
+def _server_options(
+    plan: HostPlan,
+    step: Step,
+    timing: Timing,
+    joined: Result,
+    discovery: t.Mapping[str, str],
+    secrets: t.Mapping[str, str],
+    *,
+    check_mode: bool,
+) -> dict[str, t.Any]:
+    desired = plan.desired
+    options = {
+        **plan.server,
+        "action": _SERVER_ACTIONS.get(step.action, step.action),
+        "phase": step.options.get("phase", timing.phase),
+        "simultaneous": timing.simultaneous,
+        "release": desired.release,
+        "version": desired.version,
+        "environment": desired.environment,
+        "unit": desired.unit,
+        "etcdctl_environment": plan.etcdctl,
+        "member_id": step.member_id,
+        "wait_for_quorum": step.wait_for_quorum,
+        "transfer_to": list(step.transfer_to),
+        "downgrade": step.downgrade or None,
+        "snapshot_index": step.snapshot,
+        "disarm": step.disarm,
+        "peers": list(plan.peers),
+        "return_after": timing.return_after or _REPORT,
+        "failed_peers": list(timing.failed_peers),
+        "reason": step_text(dataclasses.replace(step, reason=step.reason.partition("; ")[0])),
+    }
+    if step.unused and check_mode:
+        options["member_id"] = ""  # check mode has not decommissioned the unused server
+    if step.add:
+        options["member_id"] = joined.get("member", {}).get("id", "")
+        options["bootstrap_environment"] = {
+            "ETCD_INITIAL_CLUSTER": joined.get("initial_cluster", ""),
+            "ETCD_INITIAL_CLUSTER_STATE": "existing",
+        }
+    elif step.bootstrap is not None:
+        options["bootstrap_environment"] = {**step.bootstrap, **discovery}
+        if step.token and secrets:
+            options["bootstrap_secrets"] = dict(secrets)
+    return options

@@ -1,0 +1,326 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The plan for one cluster, whatever a run does with it: what to refuse, what to tell, and what each host is to do.
+
+Runs on the controller.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime as dt
+import functools
+import os
+import typing as t
+
+from ansible.parsing.dataloader import DataLoader
+
+from ...module_utils._core.model import Desired, ObservedHost, ValidationError
+from .._ansible.compat import command_line_option
+from .._ansible.hosts import PlayHost, member_name, unread_variables
+from .._ansible.output import command
+from .._controller_state.ownership import claim_copies
+from .._controller_state.tls.directory import Directory
+from .._controller_state.tls.secure import connected
+from .._desired.datacenters import check_failover, check_switchover
+from .._desired.member import desired_member
+from .._desired.tls import next_change
+from .._desired.validate_cluster import check_proxies, warnings
+from .._desired.variables import MemberSpec
+from .._planner.plan import (
+    BACKUP,
+    CONVERGE,
+    DEFRAGMENT,
+    DESTROY,
+    FAILOVER,
+    RESTORE,
+    SWITCHOVER,
+    USAGE,
+    AbsentHost,
+    HostPlan,
+    Plan,
+)
+from .._planner.planner import members_text, plan, plan_text
+from .gather_clusters import Evaluate, gather, is_complete, read_spec, refuse
+from .prepare_tls import (
+    OpenDirectory,
+    keep_operator_files,
+    plan_options,
+    prepare_tls,
+    with_own_authorities,
+    with_own_copies,
+)
+from .restore_source import SURVIVORS, find_source, names_file
+from .split_by_host import (
+    Cluster,
+    collect_members,
+    host_plan,
+    is_at_once,
+    is_idle,
+    is_install_only,
+    result_of,
+    without_completion,
+    without_turns,
+)
+
+
+class Run(t.NamedTuple):
+    """What is the same for all clusters of a run. ``variables`` are the task's, and so is ``throttle``.
+
+    ``hosts`` are those of all clusters, and ``other_hosts`` those of other plays. ``errors`` are what clusters share by
+    mistake, by their names. ``open_directory`` takes a host, with whose variables a cluster's directory is opened.
+    """
+
+    operation: str
+    hosts: tuple[PlayHost, ...]
+    errors: t.Mapping[str, t.Sequence[ValidationError]]
+    other_hosts: tuple[str, ...]
+    variables: t.Mapping[str, t.Any]
+    evaluate: Evaluate
+    open_directory: t.Callable[[str, str], Directory]
+    loader: DataLoader
+    check_mode: bool = False
+    diff: bool = False
+    throttle: int = 0
+
+
+class ClusterPlan(t.NamedTuple):
+    """The plan as text, and what each host needs of it, as plain data. Hosts without anything to do need nothing.
+
+    ``client_urls`` are those of each host's server, also where nothing changes.
+    """
+
+    text: str
+    parts: dict[str, dict[str, t.Any]]
+    client_urls: dict[str, list[str]]
+
+
+def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
+    """Plan for a cluster, for which this run has made some ``rounds`` of plans before.
+
+    :raises QuorumError: with the reasons to refuse what is asked for.
+    """
+    if rounds and run.operation == FAILOVER:  # the others may be out of reach, and follow with the next run
+        return ClusterPlan(
+            f"cluster {name}: quorum.etcd.site lets the lost data center stand by, once it is back", {}, {}
+        )
+    operation = CONVERGE if rounds else run.operation  # a restore continues as a convergence
+    fails_over = operation == FAILOVER
+    operation = RESTORE if fails_over else operation
+    cluster = gather(name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds)
+    if not cluster.specs:
+        refuse(cluster, cluster.errors)
+    if cluster.operation == DESTROY:
+        refuse_unknown(cluster, run.hosts)
+    inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
+    open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
+    cluster = with_own_copies(cluster, inventories - {""})
+    if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
+        return _operate(cluster, run)
+    if fails_over:
+        refuse(cluster, check_failover(cluster.specs))
+        here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)  # of equal data, what is near counts
+        observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
+        named = str(cluster.specs[0].restore)  # of several clusters that left data, one
+        setting = named if named.startswith(SURVIVORS) else SURVIVORS
+        cluster = cluster._replace(source=find_source(setting, cluster.name, observed, "", cluster.owner))
+    elif cluster.operation == RESTORE:
+        refuse_others(cluster, run)
+        refuse_empty_keys(cluster)
+        spec = cluster.specs[0]
+        places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
+        source = find_source(spec.restore, *places, cluster.owner, spec.backup_log_every)
+        cluster = cluster._replace(source=source)
+        if spec.restore_keys is not None:
+            return _operate(cluster, run)
+    if cluster.operation == SWITCHOVER:
+        refuse(cluster, check_switchover(cluster.specs))
+    refuse_shared_names(cluster, run.hosts)
+    return _converge(cluster, run, open_directory)
+
+
+def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
+    """Plan for an operation on servers as they run."""
+    refuse(cluster, cluster.errors)
+    specs = connected(cluster.specs, next_change(cluster.specs, cluster.observed), {})
+    members = collect_members(cluster, map(desired_member, specs))
+    running = [as_observed(desired, cluster.observed[host]) for host, desired in members.desired.items()]
+    cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
+    if cluster.operation == BACKUP and not run.check_mode:
+        claim_copies(specs[0].backup_fetch_dir, cluster.owner)
+    text = plan_text(cluster_plan, cluster_plan.warnings) if cluster.operation != USAGE else ""
+    cluster = cluster._replace(specs=specs)
+    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
+    return _parts(cluster, run, text, hosts)
+
+
+def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
+    now = dt.datetime.now(dt.timezone.utc)
+    cluster, authorities_note = with_own_authorities(cluster, open_directory, check_mode=run.check_mode)
+    if cluster.specs[0].datacenter:
+        cluster = cluster._replace(absent=tuple(in_datacenters(cluster.absent, run.variables["hostvars"])))
+    others = elsewhere(cluster, run)
+    secured, desired, cluster_plan, directory = prepare_tls(
+        cluster, open_directory, now, others, check_mode=run.check_mode
+    )
+    specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
+    cluster = cluster._replace(specs=specs)
+    refuse(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
+    notes = [
+        *unread_notes(cluster, run),
+        *warnings(specs, voters_after(cluster) - len(cluster_plan.proxies)),
+        *secured.notes,
+        *filter(None, [authorities_note]),
+        *cluster_plan.warnings,
+    ]
+    install_only = is_install_only(run.variables)
+    if secured.unfinished and not is_complete(cluster):
+        notes.append("connections between members are changed once every member is available")
+    if install_only:
+        notes.append("with --tags install the run only installs releases and takes no turn")
+    if "https" in specs[0].connections.clients and not run.check_mode:
+        notes += keep_operator_files(directory, cluster, desired, now)
+    at_once = is_at_once(run.variables, throttle=run.throttle)
+    members = collect_members(cluster, desired)
+    hosts = [host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
+    # Later rounds only tell what is left to do.
+    text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
+    if install_only:
+        return _parts(cluster, run, text, list(map(without_turns, hosts)))
+    ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
+    done = done_text(cluster, desired, cluster_plan, run.variables) if ends else ""
+    return _parts(cluster, run, text, hosts, done)
+
+
+def _with_kept_names(
+    specs: t.Sequence[MemberSpec], desired: t.Sequence[Desired], names: t.Mapping[str, str]
+) -> tuple[tuple[MemberSpec, ...], tuple[Desired, ...]]:
+    """Return the specs and the desired members with the ``names``, by host, that members keep until the next run."""
+    renamed = {spec.host: dataclasses.replace(spec, name=names[spec.host]) for spec in specs if spec.host in names}
+    return (
+        tuple(renamed.get(spec.host, spec) for spec in specs),
+        tuple(desired_member(renamed[member.host]) if member.host in renamed else member for member in desired),
+    )
+
+
+def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = "") -> ClusterPlan:
+    """``done`` is the text for the end, which comes at once if there is nothing to do."""
+    if run.operation != CONVERGE:
+        hosts, done = list(map(without_completion, hosts)), ""
+    parts = {
+        plan.desired.host: {**result_of(plan), "nonce": cluster.observed[plan.desired.host].nonce}
+        for plan in hosts
+        if not is_idle(plan)
+    }
+    if done and parts:
+        next(iter(parts.values()))["done"] = done
+    elif done:
+        text = "\n".join(filter(None, [text, done]))
+    return ClusterPlan(text, parts, {plan.desired.host: list(plan.desired.client_urls) for plan in hosts})
+
+
+def unread_notes(cluster: Cluster, run: Run) -> list[str]:
+    """Notes on files with variables that Ansible does not read."""
+    return [
+        f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
+        "or use the role quorum.etcd.etcd in a play of your own"
+        for path in unread_variables(list(cluster.observed), run.variables, command_line_option("args"), run.loader)
+    ]
+
+
+def done_text(
+    cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
+) -> str:
+    """What to print once the plan is carried out. Playbooks have to be told if a group is not called etcd."""
+    hosts, groups = {member.host for member in desired}, variables["groups"]
+    own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
+    group = own[0] if own and "etcd" not in own else ""
+    members = [
+        member
+        for member in desired
+        if member.host not in cluster_plan.proxies and member.name not in cluster.specs[0].remove
+    ]
+    status = command("quorum.etcd.status", {**variables, "etcd_inventory_group": group})
+    return members_text(cluster_plan.cluster, members, cluster_plan.proxies, status)
+
+
+def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
+    """The server as it runs, for operations that change none of its settings."""
+    environment = observed.environment
+    if not environment:
+        return desired
+    urls = tuple(filter(None, environment.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")))
+    return dataclasses.replace(
+        desired, environment=dict(environment), unit=observed.files.unit or "", client_urls=urls or desired.client_urls
+    )
+
+
+def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
+    """:raises InvalidInput: a cluster that is to be destroyed is not in this run; it may be misspelled."""
+    cluster_names = {host.known.cluster for host in hosts}
+    unknown = sorted(set(cluster.specs[0].destroy) - cluster_names)
+    if unknown:
+        problem = f"there is no cluster {', '.join(unknown)}."
+        refuse(cluster, [ValidationError("etcd_destroy", problem, f"Use {', '.join(sorted(cluster_names))}.")])
+
+
+def refuse_others(cluster: Cluster, run: Run) -> None:
+    """:raises InvalidInput: a file, or the consent to lose data, is for one cluster, and this run has several."""
+    everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
+    selected = [host.known for host in run.hosts if host.known.host in everyone]
+    names = sorted({known.cluster for known in selected})
+    spec = cluster.specs[0]
+    if len(names) == 1 or not (spec.allow_data_loss or names_file(spec.restore)):
+        return
+    hosts = ",".join(known.host for known in selected if known.cluster == cluster.name)
+    subject = "etcd_allow_data_loss" if spec.allow_data_loss else "etcd_restore"
+    problem = f"this is for one cluster, and the run would restore {', '.join(names)}."
+    refuse(cluster, [ValidationError(subject, problem, f"To restore only {cluster.name}, add --limit {hosts}.")])
+
+
+def refuse_empty_keys(cluster: Cluster) -> None:
+    """:raises InvalidInput: ``etcd_restore_keys`` is set to nothing, as with an unset variable of a shell."""
+    prefixes = cluster.specs[0].restore_keys
+    if prefixes is not None and not (prefixes and all(prefixes)):
+        remedy = "Name what the keys begin with, such as /app/. To restore everything, leave it out."
+        refuse(cluster, [ValidationError("etcd_restore_keys", "is empty, and every key begins so.", remedy)])
+
+
+def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
+    """:raises InvalidInput: a name to remove or replace is one of members in several clusters, which would all go."""
+    spec = cluster.specs[0]
+    named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}
+    for host in hosts if named else ():
+        namesake = host.known
+        other = read_spec(host) if namesake.cluster != cluster.name and namesake.name in named else None
+        for variable, field in (("etcd_remove_members", "remove"), ("etcd_replace_members", "replace")):
+            if other is not None and namesake.name in getattr(spec, field) and namesake.name in getattr(other, field):
+                problem = f"{namesake.name} is a member of the clusters {cluster.name} and {namesake.cluster}."
+                members = ",".join(member.host for member in cluster.specs)
+                remedy = f"To name only the one of {cluster.name}, add --limit {members}."
+                refuse(cluster, [ValidationError(variable, problem, remedy)])
+
+
+def voters_after(cluster: Cluster) -> int:
+    """How many hosts are to vote after this run, or run proxies for those that do.
+
+    Absent hosts stand by if another data center than theirs serves.
+    """
+    serving = {spec.datacenter for spec in cluster.specs if not spec.stands_by}
+    names = [spec.name for spec in cluster.specs if not spec.stands_by]
+    names += [host.name for host in cluster.absent if not serving or host.datacenter in serving]
+    return len([name for name in names if name not in cluster.specs[0].remove])
+
+
+def in_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
+    """Absent hosts with their data centers, as the inventory has them."""
+    for host in absent:
+        yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))
+
+
+def elsewhere(cluster: Cluster, run: Run) -> tuple[str, ...]:
+    """The names of other clusters' members. Hosts outside this play only matter if members are to be replaced."""
+    candidates = run.other_hosts if cluster.specs[0].replace else ()
+    return (*cluster.others, *(member_name(host, run.variables["hostvars"][host]) for host in candidates))

@@ -1,0 +1,239 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The plan for a cluster with the connections and certificates that it needs, and what the controller keeps for it.
+
+Runs on the controller.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime as dt
+import typing as t
+
+from ...module_utils._core.address import bracketed, is_host
+from ...module_utils._core.identity import peer_addresses
+from ...module_utils._core.model import Desired, fill
+from .._controller_state.ownership import claim, own_copies, own_directory, with_former_ids
+from .._controller_state.ownership_evidence import NamedCluster
+from .._controller_state.tls.cluster import trusted_by_members
+from .._controller_state.tls.directory import CLIENTS, Directory
+from .._controller_state.tls.evidence import is_certified
+from .._controller_state.tls.operator import command_of, urls_from_here, write_operator_files
+from .._controller_state.tls.own import check_own
+from .._controller_state.tls.secure import Secured, connected, secure
+from .._controller_state.tls.shared import own_authorities
+from .._desired.backup import check_timers
+from .._desired.member import desired_member
+from .._desired.tls import NONE, TlsChange, inventory_address, next_change
+from .._desired.validate_cluster import check_steps
+from .._desired.variables import MemberSpec, identity_of
+from .._planner.fencing import find_lost_members
+from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
+from .._planner.refusals import Refusals
+from .._planner.upgrade_steps import plan_steps
+from .gather_clusters import is_complete, refuse
+from .split_by_host import Cluster
+
+OpenDirectory = t.Callable[[str], Directory]
+
+
+class SecuredPlan(t.NamedTuple):
+    """A plan, the connections and desired members that it was made for, and the directory with the cluster's CAs."""
+
+    secured: Secured
+    desired: tuple[Desired, ...]
+    plan: Plan
+    directory: Directory
+
+
+def prepare_tls(
+    cluster: Cluster,
+    open_directory: OpenDirectory,
+    now: dt.datetime,
+    others: tuple[str, ...],
+    *,
+    check_mode: bool,
+) -> SecuredPlan:
+    """Choose the connections of a cluster, and plan with them. The order matters:
+
+    1. ``next_change`` chooses the next step towards the desired TLS mode.
+    2. ``connected`` gives the members the URLs of that step. Their authorities are missing yet, but ``check`` compares
+       settings with these URLs.
+    3. The variables and the user's own certificates are checked, and clients that would be cut off are a refusal.
+    4. ``secure`` finds the authorities and certificates that are needed, and ``make_plan`` plans with them. Nothing is
+       written: the directory is as it would be.
+    5. Only if the plan is to be carried out, new authorities are written. Step 4 is repeated with them.
+    """
+    complete = is_complete(cluster)
+    change = next_change(cluster.specs, cluster.observed, complete=complete)
+    cluster = cluster._replace(specs=connected(cluster.specs, change, {}))
+    schedules = cluster.operation == CONVERGE and not cluster.round
+    timers = check_timers(cluster.specs, cluster.observed) if schedules else ()
+    steps = [connected(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
+    refuse(cluster, [*cluster.errors, *check_steps(steps), *timers])
+    errors, notes = check_own(cluster.specs, cluster.observed, now)
+    refuse(cluster, errors)
+    refuse_cut_off(cluster, change)
+    spec = cluster.specs[0]
+    directory = open_directory(spec.tls_dir)
+    joining = map(desired_member, cluster.specs) if spec.datacenter else ()
+    lost = find_lost_members(cluster.observed.values(), joining, spec.remove)
+
+    def secured_and_planned() -> tuple[Secured, tuple[Desired, ...], Plan]:
+        secured = secure(
+            cluster.specs,
+            cluster.observed,
+            change,
+            directory,
+            now,
+            complete=complete,
+            new_authority=spec.tls_new_authority and not cluster.round,
+            has_lost_members=bool(lost),
+            refusals=Refusals(cluster.name, again=cluster.round > 0),
+        )
+        desired = tuple(map(desired_member, secured.specs))
+        return secured, desired, make_plan(cluster, secured, desired, others, check_mode=check_mode)
+
+    secured, desired, cluster_plan = secured_and_planned()
+    if secured.update is not None and cluster_plan.turns and not check_mode:
+        claim(spec.tls_dir, cluster.owner, complete=complete)  # first, as authorities of nobody are not taken
+        directory.apply(secured.update, now)
+        notes += secured.update_notes
+        secured, desired, cluster_plan = secured_and_planned()
+    notes += secured.update_notes
+    return SecuredPlan(dataclasses.replace(secured, notes=(*notes, *secured.notes)), desired, cluster_plan, directory)
+
+
+def make_plan(
+    cluster: Cluster, secured: Secured, desired: t.Sequence[Desired], others: tuple[str, ...], *, check_mode: bool
+) -> Plan:
+    """Plan for a cluster, including its certificates.
+
+    :param desired: the members that follow from ``secured.specs``.
+    :param others: the names of other clusters' members.
+    """
+    if secured.needed.expired and cluster.operation == CONVERGE:
+        # The members cannot connect to each other, so they are planned for once they have new certificates.
+        return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
+    options = plan_options(cluster, secured.specs[0], others, check_mode=check_mode)
+    specs = {spec.host: spec for spec in secured.specs}
+
+    def rename(member: Desired, name: str) -> Desired:
+        return desired_member(dataclasses.replace(specs[member.host], name=name))
+
+    later = [
+        [desired_member(dataclasses.replace(spec, connections=specs[spec.host].connections)) for spec in step]
+        for step in cluster.later
+    ]
+    cluster_plan = plan_steps([desired, *later], cluster.observed, cluster.absent, options, rename)
+    return with_certificates(cluster_plan, secured.needed.reasons)
+
+
+def plan_options(
+    cluster: Cluster, spec: MemberSpec, others: tuple[str, ...], *, check_mode: bool = False
+) -> PlanOptions:
+    """What the user allows and names. These variables are the same for all members."""
+    return fill(
+        PlanOptions,
+        vars(spec),
+        cluster=cluster.name,
+        users=bool(spec.auth_user),
+        size=spec.discovery_size if spec.bootstrap == "discovery" else 0,
+        again=cluster.round > 0,
+        elsewhere=others,
+        operation=cluster.operation,
+        source=cluster.source,
+        keys=spec.restore_keys or (),
+        overwrite_keys=spec.restore_keys_overwrite,
+        delete_keys=spec.restore_keys_delete,
+        delete_data=spec.destroy_data,
+        check_mode=check_mode,
+    )
+
+
+def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
+    """:raises PlanRefused: clients of a running cluster would lose their connection at once."""
+    if cluster.specs[0].allow_downtime:
+        return
+    refusals = Refusals(cluster.name, again=cluster.round > 0)
+    if change.cut_off:
+        served = "with" if change.mode == NONE else "without"
+        refusals.add("clients-would-be-cut-off/mode", ", ".join(change.cut_off), served=served)
+    if change.open:
+        refusals.add("clients-would-be-cut-off/certificate", ", ".join(change.open))
+    refusals.raise_if_any()
+
+
+def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
+    """The cluster with what it is known by, and with the directory that has copies of its snapshots.
+
+    :param inventories: the names of the files that have its hosts.
+    """
+    spec = cluster.specs[0]
+    identity = dataclasses.asdict(identity_of(cluster.specs, cluster.observed))
+    configured = peer_addresses(
+        f"http://{bracketed(inventory_address(member))}:{member.peer_port}"
+        for member in cluster.specs
+        if is_host(inventory_address(member))
+    )
+    owner = NamedCluster(
+        **identity, cluster=cluster.name, inventories=tuple(sorted(inventories)), configured=configured
+    )
+    if cluster.operation not in (BACKUP, RESTORE):
+        return cluster._replace(owner=owner)
+    authorities = own_directory(spec.tls_dir, owner, asks=False)[0]
+    owner = with_former_ids(owner, authorities)
+    copies = own_copies(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
+    specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
+    return cluster._replace(specs=specs, owner=with_former_ids(owner, copies))
+
+
+def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
+    """The cluster with its own authorities, and what that means for its applications.
+
+    :raises InvalidInput: it is not certain whose the authorities beside the inventory are.
+    """
+    spec, restores = cluster.specs[0], cluster.operation == RESTORE
+    if not next_change(cluster.specs, cluster.observed).files or (restores and not cluster.source.kind):
+        return cluster, ""
+    accepted = trusted_by_members(cluster.specs, cluster.observed).get(CLIENTS, ())
+    restored = cluster.source.identity if restores else None
+    own = own_authorities(
+        spec.tls_dir,
+        cluster.owner,
+        accepted,
+        open_directory,
+        is_certified=lambda authorities: any(
+            is_certified(member, cluster.observed[member.host], authorities) for member in cluster.specs
+        ),
+        restored=restored,
+        check_mode=check_mode,
+    )
+    changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": spec.tls_new_authority or own.replaces}
+    specs = tuple(dataclasses.replace(member_spec, **changes) for member_spec in cluster.specs)
+    return cluster._replace(specs=specs), "" if cluster.round else own.note
+
+
+def keep_operator_files(
+    directory: Directory, cluster: Cluster, desired: t.Sequence[Desired], now: dt.datetime
+) -> t.Iterator[str]:
+    """Update the operator's files on the controller. Yields notes on how to use new ones."""
+    if not directory.is_kept:
+        return
+    claim(cluster.specs[0].tls_dir, cluster.owner, complete=is_complete(cluster))
+    if directory.encrypt_keys():
+        yield (
+            f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "
+            "they have been in a repository, replace them: -e etcd_tls_new_authority=true"
+        )
+    if not write_operator_files(directory, urls_from_here(cluster.specs, desired), now):
+        return
+    yield f"to use the cluster from here: {command_of(directory, 'etcdctl member list')}"
+    if not directory.encrypts:
+        yield (
+            f"{directory.path} has the keys of the cluster's certificate authorities: keep it secret, and keep a "
+            "copy. They are not encrypted, since this run has no vault password"
+        )

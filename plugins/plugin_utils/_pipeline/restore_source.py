@@ -1,0 +1,389 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a cluster is restored from. Runs on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import re
+import typing as t
+
+from ...module_utils._backup.snapshot.files import Snapshot, snapshots
+from ...module_utils._backup.snapshot.order import Age, RaftState, is_in_future, sort_newest_first
+from ...module_utils._backup.wal_archive.candidates import (
+    Candidate,
+    candidates,
+    clusters_text,
+    is_of,
+    owner_among,
+    replaced,
+)
+from ...module_utils._backup.wal_archive.pieces import restorable_text
+from ...module_utils._backup.wal_archive.stored import Kept, kept_clusters
+from ...module_utils._core.duration import duration_text, moment_of, moment_text, seconds_of
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.identity import Identity, known_ids, own_among, peer_addresses
+from ...module_utils._core.model import ObservedBackup, ObservedData
+from ...module_utils._data_directory.datadir import is_prepared
+from .._ansible.compat import ansible_setting
+from .._ansible.inventory_dir import existing
+from .._ansible.leftovers import mark_of
+from .._desired.errors import fatal
+from .._desired.variables import ObservedHosts
+from .._planner.plan import Source
+
+LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
+_OF_CLUSTER = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
+_DAY = re.compile(r"\d{4}-\d\d-\d\d\Z")
+_LATER = 1e11  # seconds since the epoch
+_CLOCKS = 60.0  # seconds that clocks may be apart
+_UNWRITTEN = 3600.0  # seconds; a host may have read more of its log than it has written, and writes that first
+
+HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller
+
+
+def names_file(setting: str) -> bool:
+    """Whether ``etcd_restore`` is the path of a snapshot on the controller."""
+    setting = _parted(setting)[0]
+    word = setting.partition("@")[0]
+    return word not in ("", LATEST, SURVIVORS, RESTIC) and _moment_in(setting) is None
+
+
+def moment_to_restore(setting: str) -> float | None:
+    """The moment for which hosts compare their logs; ``None`` if ``etcd_restore`` names none."""
+    setting = _parted(setting)[0]
+    with contextlib.suppress(ValueError):  # is reported with the plan
+        return _LATER if setting == LATEST else moment_of(setting)
+    return None
+
+
+def _parted(setting: str) -> tuple[str, str]:
+    """What to restore, and the ID of the cluster whose backup it is to be; empty if that is not named."""
+    match = _OF_CLUSTER.fullmatch(setting)
+    return (match[1], match[2]) if match else (setting, "")
+
+
+def _moment_in(setting: str) -> float | None:
+    """:raises InvalidInput: there is no such time."""
+    try:
+        return moment_of(setting)
+    except ValueError as error:
+        raise InvalidInput(f"etcd_restore: {error}.") from error
+
+
+def find_source(
+    setting: str, cluster: str, observed: ObservedHosts, directory: str, identity: Identity, log_every: str = "1m"
+) -> Source:
+    """The source that ``etcd_restore`` names; one without a kind if there is none.
+
+    :param directory: where copies of snapshots are on the controller.
+    :param identity: what the cluster is known by. Its backups are found by that.
+    :param log_every: how often hosts write what they have read of their logs.
+    :raises InvalidInput: the variable is empty, its file does not exist, or its moment is not kept.
+    """
+    now = max(candidate.clock for candidate in observed.values())
+    # A snapshot from a host passes through the temporary directory of this run, the parent of this process.
+    temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
+    passing = os.path.join(temporary, f"restore-{cluster.replace(os.sep, '_')}{mark_of(os.getppid())}", "restore.db")
+    setting, named = _parted(setting)
+    if setting == SURVIVORS:
+        return _survivor(observed, passing, identity, named, now)
+    wanted = Identity((named,)) if named else identity
+    word, at, when = setting.partition("@")
+    if word == RESTIC:
+        source = _stored(when if at else None, passing, now)
+        foreign = f"{cluster} ({named})" if named and named not in identity.ids else ""
+        return dataclasses.replace(source, identity=wanted, former_ids=identity.ids, foreign=foreign)
+    moment = None if setting == LATEST else _moment_in(setting)
+    if setting == LATEST or moment is not None:
+        if setting == LATEST:
+            _verify_readable(existing(directory))
+        copied = kept_clusters(existing(directory), cluster)
+        kept = [*backups_on(observed), *_copies(copied)]
+        owner, own = own_backups(wanted, kept)
+        found = candidates([*_on_hosts(cluster, observed), *_copied(cluster, copied)])
+        others = [each for each in found if not is_of(each.identity, owner)]
+        asked_for = next((each for each in found if each not in others), None) if own else None
+        if found and (asked_for is None or (identity.ids and not named and replaced(asked_for, others))):
+            return Source(text=clusters_text(found, now))
+        given = (own, observed, passing, now)
+        source = _latest(*given, log_every) if moment is None else _of_moment(moment, others, *given)
+        return _with_owner(source, cluster, identity, owner, others, now) if own else source
+    if not setting:
+        raise fatal("etcd_restore/empty")
+    if _DAY.match(setting):
+        raise fatal("etcd_restore/day", day=setting)
+    path = existing(os.path.abspath(os.path.expanduser(setting)))
+    try:
+        file = os.stat(path)
+    except OSError as error:
+        raise fatal("etcd_restore/unreadable", path=path, error=error.strerror) from error
+    for candidate in snapshots(os.path.dirname(path)):
+        if candidate.path == path:
+            text = _text(path, now - candidate.time, candidate.revision)
+            source = Source("controller", text, path, **_details(candidate))
+            return _with_owner(source, candidate.cluster, identity, Kept((), (candidate,)).identity)
+    text = _text(path, now - file.st_mtime, 0)
+    return Source("controller", text, path, time=file.st_mtime, size=file.st_size, former_ids=identity.ids)
+
+
+def _verify_readable(directory: str) -> None:
+    """:raises InvalidInput: it is not known which copies are there, and one may be the latest snapshot."""
+    try:
+        os.listdir(directory)
+    except FileNotFoundError:
+        return
+    except OSError as error:
+        raise fatal("etcd_restore/copies", path=directory, error=error.strerror) from error
+
+
+def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
+    """What hosts have of all clusters with the name."""
+    for host, candidate in observed.items():
+        for backup in (*([candidate.backup] if candidate.backup is not None else []), *candidate.other_backups):
+            if backup.time or backup.moments or backup.damaged:
+                yield host, backup
+
+
+def _copies(copied: t.Iterable[Kept]) -> t.Iterator[HostBackup]:
+    """The newest copy on the controller, of each cluster with the name."""
+    for kept in copied:
+        for newest in kept.snapshots[:1]:
+            yield "", ObservedBackup(newest.path, newest.member, **_details(newest), identity=kept.identity)
+
+
+def _details(taken: Snapshot | ObservedBackup) -> dict[str, t.Any]:
+    """What the plan depends on."""
+    return {name: getattr(taken, name) for name in ("time", "revision", "version", "size")}
+
+
+def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identity, list[HostBackup]]:
+    """What is known of a cluster from its backups, and these; none if it may be one of several."""
+    owner = owner_among(cluster, [backup.identity for _host, backup in kept])
+    if owner is None:
+        return cluster, []
+    return owner, [pair for pair in kept if is_of(pair[1].identity, owner)]
+
+
+def _on_hosts(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
+    for _host, backup in backups_on(observed):
+        times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
+        yield Candidate(cluster, backup.identity, min(times, default=0.0), max(times, default=0.0), backup.revision)
+
+
+def _copied(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
+    for kept in copied:
+        if kept.snapshots:
+            newest = kept.snapshots[0]
+            yield Candidate(cluster, kept.identity, kept.snapshots[-1].time, newest.time, newest.revision)
+
+
+def _others_text(others: t.Iterable[Candidate], now: float, setting: str) -> str:
+    return f"There are also backups of {clusters_text(others, now)}. To choose one: -e etcd_restore={setting}"
+
+
+def _with_owner(
+    source: Source, name: str, cluster: Identity, owner: Identity, others: t.Sequence[Candidate] = (), now: float = 0.0
+) -> Source:
+    """Say whose backup it is, unless it is certainly the cluster's own, and of which others there are some.
+
+    The restored cluster remembers its IDs, also if it was made anew on its hosts before. Those of another cluster do
+    not become its own.
+    """
+    same, described = cluster.is_same(owner), f"{name} ({owner.label})"
+    is_own = same or dataclasses.replace(cluster, ids=()).is_same(owner)
+    text = str(source) if same else f"{source}, of the cluster {described}"
+    text += f" ({_others_text(others, now, 'latest@ID')})" if others else ""
+    return dataclasses.replace(
+        source,
+        text=text,
+        identity=owner,
+        former_ids=known_ids([*cluster.ids, *(owner.ids if is_own else ())]),
+        foreign=described if same is False else "",
+    )
+
+
+def _stored(when: str | None, passing: str, now: float) -> Source:
+    """The newest that the restic repository has, or a moment."""
+    if when is None:
+        return Source("restic", "the newest snapshot and log in the restic repository", passing, time=now)
+    moment = _moment_in(when)
+    if moment is None:
+        raise fatal("etcd_restore/time", when=when)
+    return Source("restic", f"{moment_text(moment)}, from the restic repository", passing, time=moment, moment=moment)
+
+
+def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, now: float, log_every: str) -> Source:
+    """The newest snapshot of the cluster on a host or on the controller, or what the log on a host has after it."""
+    newest = newest_snapshot(own, now)
+    former = _hosts_of_former_cluster(observed, _LATER)
+    archived = [
+        ((backup.term, backup.reached), backup.moments[-1][1], host, backup)
+        for host, backup in own
+        if backup.moments and host not in former
+    ]
+    if newest is None and not archived:
+        return Source()
+    _state, until, host, backup = max(archived, key=_order, default=((), 0.0, "", ObservedBackup()))
+    data = observed[host].data if host else None
+    # Without data, nothing is read any more.
+    reads = data is not None and data.initialised and not is_prepared(data.path)
+    unwritten = _CLOCKS
+    with contextlib.suppress(ValueError):  # it is off, or reported with the plan
+        unwritten += seconds_of(log_every)
+    is_live = reads and now - until < unwritten
+    if newest is None or (archived and _has_more(backup, newest[1], now if is_live else until, is_live=is_live)):
+        reached = _read_until(until, now) if reads else until
+        return dataclasses.replace(_archived(reached, host, backup, passing, now), moment=0.0)
+    host, backup = newest
+    text = _text(f"{backup.path} on {host}" if host else backup.path, now - backup.time, backup.revision)
+    if not host:
+        return Source("controller", text, backup.path, **_details(backup))
+    return Source("file", text, passing, host, backup.path, **_details(backup))
+
+
+def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | None:
+    """Return the snapshot with the newest state. Of snapshots with the same revision, one from the future is last."""
+
+    def age_of(pair: HostBackup) -> Age:
+        backup = pair[1]
+        taken = 0.0 if is_in_future(backup.time, now) else backup.time
+        return Age(backup.identity.ids, RaftState(backup.revision), taken)
+
+    by_host = sorted((pair for pair in own if pair[1].time), key=lambda pair: pair[0])
+    return next(iter(sort_newest_first(by_host, age_of)), None)
+
+
+def _has_more(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is_live: bool) -> bool:
+    """Return whether a WAL archive that ends at ``until`` has a newer state than a snapshot.
+
+    A live archive has everything, because the host writes what it has read before the archive is used.
+    """
+    revision = log.revisions[0]
+    if log.identity.ids[:1] == snapshot.identity.ids[:1]:
+        if is_live:
+            return True
+        if revision and snapshot.revision and revision != snapshot.revision:
+            return revision > snapshot.revision
+    return until > snapshot.time
+
+
+def _order(candidate: tuple[t.Any, ...]) -> tuple[t.Any, ...]:
+    """What candidates are compared by: all but the backup itself."""
+    return candidate[:-1]
+
+
+def _of_moment(
+    moment: float,
+    others: t.Sequence[Candidate],
+    own: t.Sequence[HostBackup],
+    observed: ObservedHosts,
+    passing: str,
+    now: float,
+) -> Source:
+    """The archived log of the host that had most of it at that moment, or else has the least to read after a snapshot.
+
+    :raises InvalidInput: no host has the moment.
+    """
+    former = _hosts_of_former_cluster(observed, moment)
+    backups = [(host, backup) for host, backup in own if host not in former]
+    hosts = [
+        (backup.term, backup.reached, backup.time if backup.time <= moment else 0.0, host, backup)
+        for host, backup in backups
+        if any(since <= moment < _read_until(until, now) + 1 for since, until in backup.moments)
+    ]
+    if not hosts:
+        kept = restorable_text(span for _host, backup in backups for span in backup.moments)
+        older = [other for other in others if other.first <= moment]
+        kept += f" {_others_text(older, now, 'TIME@ID')}." if older else ""
+        raise fatal("etcd_restore/moment", moment=moment_text(moment), kept=kept)
+    *_state, host, backup = max(hosts, key=_order)
+    return _archived(moment, host, backup, passing, now)
+
+
+def _hosts_of_former_cluster(observed: ObservedHosts, moment: float) -> set[str]:
+    """Those that were away when the cluster was restored before a moment. They archive the log of the former one."""
+    data_by_host = _placed({host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id})
+    if max((data.restored for data in data_by_host.values()), default=0) > moment:
+        return set()
+    return set(data_by_host) - set(_of_last_restore(data_by_host))
+
+
+def _placed(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
+    """Without what an interrupted restore has only prepared, unless there is nothing else."""
+    return {host: data for host, data in data_by_host.items() if not is_prepared(data.path)} or data_by_host
+
+
+def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
+    """Without data from before the last restore; all if there was none."""
+    ordered = sort_newest_first(data_by_host.values(), lambda data: Age(data.ids, RaftState(), data.restored))
+    last = next(iter(ordered), None)
+    if last is None or not last.restored:
+        return data_by_host
+    return {host: data for host, data in data_by_host.items() if data.cluster_id == last.cluster_id}
+
+
+def _read_until(written: float, now: float) -> float:
+    """Until when a host has probably read its log, if the log is written up to some moment."""
+    return now if now - written < _UNWRITTEN else written
+
+
+def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, now: float) -> Source:
+    lowest, highest = backup.revisions
+    revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
+    parts = (moment_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
+    text = ", ".join([*filter(None, parts), f"from the log on {host}"])
+    directory = os.path.dirname(backup.path)
+    return Source(
+        "moment", text, passing, host, directory, moment, lowest, backup.version, moment=moment, size=backup.size
+    )
+
+
+def _text(path: str, age: float, revision: int) -> str:
+    return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")
+
+
+def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: str, now: float) -> Source:
+    """The host whose log goes furthest. If a restore was interrupted, what it has restored counts, not older data.
+
+    :param named: the ID of the cluster whose data it is to be; empty if that is not said.
+    :raises InvalidInput: the hosts have data of several clusters.
+    """
+    data_by_host = {
+        host: host_observed.data
+        for host, host_observed in observed.items()
+        if host_observed.data.initialised and host_observed.data.last_index and not host_observed.unused
+        if named in ("", *host_observed.data.ids)
+    }
+    if not data_by_host:
+        return Source()
+    data_by_host = _placed(data_by_host)
+    owners = own_among(Identity(), map(_owner_of_data, data_by_host.values()))
+    if len(owners) > 1 and not named:
+        listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
+        raise fatal("etcd_restore/clusters", listed=listed)
+    current = {host: data for host, data in data_by_host.items() if not _is_outdated(data, data_by_host.values())}
+    candidates = _of_last_restore(current)
+    host, data = max(candidates.items(), key=lambda item: (item[1].last_term, item[1].last_index or 0))
+    text = f"the data that is left on {host} (term {data.last_term}, index {data.last_index:,})"
+    remembered = cluster.ids if not set(data.ids).isdisjoint(cluster.ids) else ()
+    former_ids = known_ids([*data.ids, *remembered])
+    source = Source("data", text, passing, host, data.path, now, size=observed[host].db_size, former_ids=former_ids)
+    return dataclasses.replace(source, former_end=(data.last_term, data.last_index or 0))
+
+
+def _is_outdated(copy: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
+    """Whether a restore from data was interrupted before any server used the copy, and the former cluster went on."""
+    former = [data for data in everything if (data.cluster_id,) == copy.former_ids[:1]]
+    reached = max(((data.last_term, data.last_index or 0) for data in former), default=(0, 0))
+    return copy.last_term == 1 and any(copy.former_end) and reached > copy.former_end
+
+
+def _owner_of_data(data: ObservedData) -> Identity:
+    """Released versions have not noted which IDs a cluster had before it was restored. Then the addresses tell."""
+    ids = () if data.restored and not data.former_ids else known_ids(data.ids)
+    return Identity(ids, peer_addresses(url for urls in data.peer_urls.values() for url in urls))

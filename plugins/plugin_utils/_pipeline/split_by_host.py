@@ -1,0 +1,549 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What each host needs of its cluster's plan, for the tasks that follow. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import posixpath
+import typing as t
+import urllib.parse
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.address import host_of, unreachable
+from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
+from ...module_utils._core.settings.unit import on_host
+from ...module_utils._core.version import Version
+from .._ansible.inventory_dir import existing
+from .._controller_state.ownership_evidence import NamedCluster
+from .._controller_state.tls.cluster import Needed
+from .._controller_state.tls.secure import Secured, host_files
+from .._desired.backup import timer_options
+from .._desired.datacenters import STANDS_BY
+from .._desired.member import desired_release
+from .._desired.variables import MemberSpec, connect_options, listen_address
+from .._planner.plan import (
+    BACKUP,
+    CERTIFY,
+    CONVERGE,
+    DEFRAGMENT,
+    DESTROY,
+    RESTORE,
+    RESTORE_KEYS,
+    SWITCHOVER,
+    AbsentHost,
+    HostPlan,
+    Plan,
+    Source,
+)
+
+# A run plans for a cluster in rounds, counted from 0. A new authority takes four, and an upgrade from 3.4 three.
+_LAST_ROUND = 7
+_LAST_ROUND_AFTER_COLD_START = 2
+# After these plans, the cluster has a quorum and is planned for again.
+_CONTINUED = ("cold-start", "certificates", RESTORE, SWITCHOVER)
+_OPTIONAL = (
+    ("certificate_files", "certificates", "certificate_names"),
+    ("operation", "local"),
+)
+# The role's files of tasks, in their order, each with the fields of a host's plan that need it.
+_TASKS = {
+    "open_ports": ("closed_ports",),
+    "verify_ports": ("new_peers", "new_log_dir"),
+    "install": ("releases",),
+    "install_restic": ("restic",),
+    "turn": (),
+    "run_proxy": ("proxy",),
+    "manage_users": ("users",),
+    "schedule_backups": ("schedule",),
+    "show_members": ("done",),
+    "plan_again": ("again",),
+}
+_UNCHANGED = Secured((), Needed({}, {}))
+_USE_RESTIC = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
+# Options of the module ``server`` with the names of fields of ``MemberSpec``, and those that no other module has.
+_OF_SERVER = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
+_OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_OF_SERVER)
+
+
+class Cluster(t.NamedTuple):
+    """The hosts of one cluster as this play knows them. ``others`` are the names of other clusters' members.
+
+    ``round`` is how many plans this run has made for the cluster before. Only round 0 has the ``operation`` of the run:
+    a restore continues as a convergence. ``owner`` is whose its directories on the controller are.
+
+    In an upgrade over several versions, ``specs`` are for the first one, and ``later`` has those for the others.
+    """
+
+    name: str
+    specs: tuple[MemberSpec, ...]
+    observed: dict[str, ObservedHost]
+    absent: tuple[AbsentHost, ...]
+    others: tuple[str, ...]
+    errors: tuple[ValidationError, ...] = ()
+    round: int = 0
+    operation: str = CONVERGE
+    source: Source = Source()
+    owner: NamedCluster = NamedCluster()
+    later: tuple[tuple[MemberSpec, ...], ...] = ()
+
+
+class Members(t.NamedTuple):
+    """What the plans of all hosts need to know about the members of their cluster.
+
+    :param desired: the desired members, by host.
+    :param listed: the members that servers with a quorum list.
+    """
+
+    desired: t.Mapping[str, Desired]
+    listed: tuple[Member, ...]
+
+    def peer_url(self, host: str) -> str:
+        """Return the desired peer URL of a host's member."""
+        return self.desired[host].peer_urls[0]
+
+
+def collect_members(cluster: Cluster, desired: t.Iterable[Desired]) -> Members:
+    """Combine the desired members of a cluster with the members that its servers list."""
+    listed = listed_members(cluster.observed.values(), with_quorum=True)
+    return Members({member.host: member for member in desired}, listed)
+
+
+def host_plan(
+    desired: Desired,
+    cluster_plan: Plan,
+    cluster: Cluster,
+    members: Members,
+    *,
+    at_once: bool,
+    secured: Secured = _UNCHANGED,
+) -> HostPlan:
+    """Return what a host needs of its cluster's plan.
+
+    :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
+    :param at_once: whether tasks run on all hosts of the play at the same time.
+    :param secured: the cluster's certificates.
+    """
+    spec = next(spec for spec in cluster.specs if spec.host == desired.host)
+    # Learners cannot prove a snapshot, as they do not list the members.
+    scheduled = dataclasses.replace(spec, backup_every="") if spec.stands_by else spec
+    everyone = [spec.host for spec in cluster.specs if spec.host not in cluster_plan.proxies]
+    steps = [
+        step_of(desired.host, cluster_plan, number, everyone, at_once=at_once)
+        for number in range(len(cluster_plan.turns))
+    ]
+    login = {**credentials(desired), **connect_options(vars(spec))}
+    others = peers(desired, cluster_plan, cluster, members)
+    observed = cluster.observed[desired.host]
+    local = observed.local
+    runs_proxy = desired.host in cluster_plan.proxies
+    proxied = peers(desired, cluster_plan, cluster, members, leaving=spec.remove) if runs_proxy else []
+    staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
+    first_member = next((spec.host for spec in staying), "")  # it stays one
+    replaces = _has_wrong_version(desired, cluster_plan)
+    unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
+    return HostPlan(
+        members=tuple(everyone),
+        cluster=cluster.name,
+        kind=cluster_plan.kind,
+        length=len(cluster_plan.turns),
+        round=cluster.round,
+        again=planned_again(cluster_plan, cluster, unfinished=unfinished),
+        steps=tuple(steps),
+        upgrade=_step_of_upgrade(cluster),
+        releases=tuple(new_releases(desired, cluster_plan, cluster, replaces=replaces)),
+        # The settings are in the desired environment.
+        spec={name: value for name, value in encode(spec).items() if name != "settings"},
+        closed_ports=closed_ports(spec, cluster, cluster_plan),
+        new_peers=new_peers(spec, cluster, cluster_plan, members),
+        new_log_dir=new_log_dir(spec, desired, cluster_plan),
+        desired=desired,
+        etcdctl=etcdctl_environment(desired, login, others),
+        peers=tuple(others),
+        server={
+            **server_options(spec, desired),
+            "cluster_id": cluster_plan.cluster_id,
+            **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
+            "keep_certificates": runs_proxy
+            or any(step.get("action") not in (None, "remove", DESTROY, CERTIFY) for step in steps),
+        },
+        member={
+            **login,
+            "cluster_id": cluster_plan.cluster_id,
+            # a member that is about to move still answers at its present URL
+            "endpoints": list(dict.fromkeys([*others, *desired.client_urls, *([local.endpoint] if local else [])])),
+            "name": desired.name,
+            "allow_downtime": spec.allow_downtime,
+            "wait_timeout": spec.gate_timeout,
+        },
+        **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
+        **_operation(cluster_plan.kind, spec, desired, cluster, members, login, others),
+        proxy=runs_proxy,
+        users=spec.manages_users and desired.host == first_member,
+        users_through=first_member,
+        schedule=timer_options(vars(scheduled)) if not runs_proxy and _needs_schedule(scheduled, observed) else {},
+        proxy_endpoints=tuple(proxy_endpoints(desired, proxied)),
+        proxy_certificates=login if spec.connections.clients == ("https",) and spec.connections.files else {},
+        has_proxy=observed.files.proxy,
+        expected=tuple(
+            {
+                "name": spec.name,
+                "host": spec.address,
+                "port": spec.peer_port,
+                "scheme": urllib.parse.urlsplit(members.peer_url(spec.host)).scheme,
+                "addresses": list(spec.expected_addresses),
+            }
+            for spec in staying
+        ),
+    )
+
+
+def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
+    """Return whether the host's server runs another version than the name of its release directory says."""
+    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
+    return any(change.key == "version" for step in steps for change in step.changes)
+
+
+def _step_of_upgrade(cluster: Cluster) -> tuple[str, ...]:
+    """The cluster's minor version and the release that members are upgraded to, if the upgrade takes several steps."""
+    if not (cluster.later or cluster.round):  # an operation takes any version, even an invalid one
+        return ()
+    versions = [observed.version for observed in cluster.observed.values() if observed.version is not None]
+    desired = max(Version.parse(spec.version) for spec in cluster.specs)
+    if not versions or min(versions) >= desired:
+        return ()
+    return min(versions).line, str(desired)
+
+
+def new_releases(
+    desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
+) -> t.Iterator[dict[str, t.Any]]:
+    """The releases or images that the host lacks, also for later steps of an upgrade. ``replaces``: the present one has
+    another version than its name says.
+    """
+    if desired.host in cluster_plan.proxies:
+        return
+    present = {(item.path, item.version) for item in cluster.observed[desired.host].releases if item.trusted}
+    starts = any(step.starts for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host)
+    for number, specs in enumerate((cluster.specs, *cluster.later)):
+        spec = next(spec for spec in specs if spec.host == desired.host)
+        path = desired_release(spec) if number else desired.release
+        if (number or starts) and ((path, spec.version) not in present or (replaces and not number)):
+            # Sources may contain the version.
+            sources = list(spec.image_sources if spec.contained else spec.release_sources)
+            yield {"version": spec.version, "release": path, "sources": sources}
+
+
+def _operation(
+    kind: str,
+    spec: MemberSpec,
+    desired: Desired,
+    cluster: Cluster,
+    members: Members,
+    login: t.Mapping[str, str],
+    others: t.Sequence[str],
+) -> dict[str, t.Any]:
+    """Return the options of the module that carries out a backup, a restore or a defragmentation on the host."""
+    observed = cluster.observed[desired.host]
+    if kind == BACKUP:
+        options: dict[str, t.Any] = {
+            "config_dir": desired.config_dir,
+            "path": spec.backup_dir,
+            "cluster": cluster.name,
+            "keep": spec.backup_keep,
+        }
+        return {
+            "operation": {name: value for name, value in options.items() if value},
+            "local": existing(spec.backup_fetch_dir),
+        }
+    if kind == DEFRAGMENT:
+        own = [observed.local.endpoint] if observed.local is not None else []
+        options = {
+            **login,
+            "endpoints": [*own, *others],
+            "data_dir": observed.data.path,
+            "config_dir": desired.config_dir,
+            "gate_timeout": spec.gate_timeout,
+            "allow_downtime": spec.allow_downtime,
+        }
+        return {"operation": options}
+    if kind not in (RESTORE, RESTORE_KEYS):
+        return {}
+    urls = [desired, *(member for member in members.desired.values() if member.host != desired.host)]
+    wal_dir = desired.environment.get("ETCD_WAL_DIR", "")
+    options = {
+        **{name: value for name, value in server_options(spec, desired).items() if name not in _OF_SERVER},
+        **login,
+        "endpoints": [member.client_urls[0] for member in urls if member.name not in spec.remove],
+        "cluster": cluster.name,
+        "release": desired.release,
+        **({} if not wal_dir or wal_dir.startswith(f"{desired.data_dir}/") else {"wal_dir": wal_dir}),
+    }
+    return {"operation": options, "local": cluster.source.path}
+
+
+def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
+    """The ports to open, and the firewall that closes them; empty if there is nothing to open.
+
+    ``zone`` is the one of firewalld that has the member's address, missing if that is the default zone.
+    """
+    firewall = cluster.observed[spec.host].firewall
+    if firewall is None:
+        return {}
+    addresses = {spec.address, listen_address(spec), *spec.own_addresses}
+    zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
+    needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
+    ports = [port for port in needed if port in (zone or firewall).closed]
+    return {"firewall": firewall.name, "ports": ports, **({"zone": zone.name} if zone else {})} if ports else {}
+
+
+def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
+    """Return the peer URLs, by host, to which this member is going to connect for the first time.
+
+    A member that starts for the first time connects to all others, and they connect to it. On one machine, no firewall
+    is between them.
+    """
+    new = {step.host for turn in cluster_plan.turns for step in turn.steps if step.starts_new_member}
+    if spec.host in cluster_plan.proxies or spec.name in spec.remove:
+        return {}
+    return {
+        other.host: members.peer_url(other.host)
+        for other in cluster.specs
+        if other.machine != spec.machine
+        and (other.host in new or spec.host in new)
+        and other.host not in cluster_plan.proxies
+        and other.name not in spec.remove
+    }
+
+
+def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
+    """The directory of the log, if this member starts for the first time, else empty."""
+    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
+    if not any(step.starts_new_member for step in steps):
+        return ""
+    return posixpath.join(spec.procfile_dir, desired.environment.get("ETCD_WAL_DIR") or desired.data_dir)
+
+
+def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
+    """Whether the timer for snapshots must be written or removed."""
+    backup = observed.backup
+    if not spec.backup_every:
+        return backup is not None and backup.scheduled
+    return backup is None or not backup.current
+
+
+def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
+    """Where a proxy reaches the members: one URL for each, sorted, since a different order would restart the proxy.
+
+    Members may serve clients with and without TLS. A proxy serves one kind, and those without come first.
+    """
+    scheme = desired.client_urls[0].partition(":")[0]
+    return sorted(url for url in others if url.startswith(f"{scheme}:")) or sorted(others)
+
+
+def certificate_options(spec: MemberSpec, desired: Desired, cluster: Cluster, needs: Needed) -> dict[str, t.Any]:
+    """Options for issuing the certificates of one host."""
+    observed = cluster.observed[desired.host]
+    return {
+        "certificate_files": host_files(spec, observed, desired.environment),
+        "certificates": needs.leaves.get(desired.host, ()),
+        "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
+    }
+
+
+def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
+    """The options of the module ``server`` that are the same in every turn."""
+    options = {
+        **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
+        **{name: getattr(spec, name) for name in _OPTIONS},
+        **connect_options(vars(spec)),
+        "owner": spec.user,
+    }
+    return {name: value for name, value in options.items() if value != ""}
+
+
+def is_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
+    """Whether tasks run on all hosts of the play at the same time. The answer is the same on each host."""
+    return not throttle and len(variables["ansible_play_hosts_all"]) <= int(variables.get("ansible_forks", 1))
+
+
+def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
+    """Whether the run is limited to the tag ``install``. All tasks of the role have that tag."""
+    return "install" in variables.get("ansible_run_tags", ())
+
+
+def without_turns(plan: HostPlan) -> HostPlan:
+    """The plan of a host for a run that only installs."""
+    return dataclasses.replace(
+        without_completion(plan),
+        length=0,
+        steps=(),
+        again=(),
+        proxy=False,
+        closed_ports={},
+        new_peers={},
+        new_log_dir="",
+    )
+
+
+def without_completion(plan: HostPlan) -> HostPlan:
+    """The plan of a host for a run that leaves users and the timer for snapshots alone.
+
+    After a restore to new machines, the cluster has no timer yet.
+    """
+    return dataclasses.replace(plan, users=False, schedule=plan.schedule if plan.round else {})
+
+
+def is_idle(plan: HostPlan) -> bool:
+    """Whether the host has nothing to do. Hosts of a cluster take turns together, so all of them have as many."""
+    has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
+    return not (plan.length or has_tasks)
+
+
+def tasks_of(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
+    """The role's files of tasks that carry out these plans of hosts, in their order, each with its ``turn``.
+
+    Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
+    and skip what they do not need.
+    """
+    for file, fields in _TASKS.items():
+        if file == "turn":
+            turns = max((part["length"] for part in parts), default=0)
+            yield from ({"tasks": _tasks_of_turn(parts, number), "turn": number} for number in range(turns))
+        elif any(part.get(field) for part in parts for field in fields):
+            yield {"tasks": file}
+
+
+def _tasks_of_turn(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
+    """The file for a turn: members that start together wait for each other, and those of a new cluster may have to find
+    each other.
+    """
+    acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
+    if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
+        return "find"
+    waits = any(part["steps"][number]["simultaneous"] or part["kind"] in (RESTORE, RESTORE_KEYS) for part in acting)
+    return "turn_together" if waits else "turn"
+
+
+def result_of(plan: HostPlan) -> dict[str, t.Any]:
+    """The plan of a host as plain data, without the options of an operation or of certificates if it has none.
+
+    ``restic``: the host needs it.
+    """
+    unused = {name for names in _OPTIONAL if not getattr(plan, names[0]) for name in names}
+    uses_restic = plan.schedule.get("every") or any(step.get("action") in _USE_RESTIC for step in plan.steps)
+    restic = bool(plan.spec["backup_restic"] and uses_restic)
+    return {**{name: value for name, value in encode(plan).items() if name not in unused}, "restic": restic}
+
+
+def planned_again(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
+    """The hosts that act in a plan after which the cluster is planned for once more; none where that is not needed.
+
+    Quorum that is lost again after a cold start is not brought back in the same run.
+    """
+    if cluster.operation == SWITCHOVER and not (cluster_plan.turns or cluster.round):
+        return tuple(spec.host for spec in cluster.specs)  # an earlier run may have ended before the others stood by
+    # A new cluster starts without the members that stand by.
+    unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
+    again = (unfinished and cluster.round < _LAST_ROUND) or (
+        cluster_plan.kind in _CONTINUED and cluster.round < _LAST_ROUND_AFTER_COLD_START
+    )
+    return tuple(sorted({step.host for turn in cluster_plan.turns for step in turn.steps})) if again else ()
+
+
+def step_of(
+    host: str, cluster_plan: Plan, number: int, everyone: t.Collection[str] = (), *, at_once: bool
+) -> dict[str, t.Any]:
+    """The host's step in a turn, or an empty dictionary. ``needs`` are the hosts that must not have failed before.
+
+    These are all hosts that act in any turn, since a failed installation must prevent every turn. Only a cold start
+    continues without them: until it is finished, the cluster serves no client. A first start needs ``everyone``, the
+    hosts of all members, since each has verified that it reaches the new one. So does an upgrade in steps: each has
+    what it runs later.
+
+    Servers that start together do so in the same task. If tasks do not run on all hosts ``at_once``, a second task
+    waits for them (``two_phase``).
+    """
+    turn = cluster_plan.turns[number]
+    steps = turn.steps
+    own = next((step for step in steps if step.host == host), None)
+    if own is None:
+        return {}
+    simultaneous = turn.is_simultaneous(own)
+    if cluster_plan.kind == "cold-start":
+        needed = {step.host for turn in cluster_plan.turns[:number] for step in turn.steps if step.action != CERTIFY}
+    else:
+        needed = {step.host for turn in cluster_plan.turns for step in turn.steps}
+        needed |= set(everyone if cluster_plan.later else ())
+    if own.action != "prepare" and "peer_urls" in own.options:
+        needed = set()  # it waits for a quorum, whoever is part of it
+    if own.starts_new_member:
+        needed |= {*everyone, *(step.host for step in steps)}
+    return {
+        # The changes are only for the text of the plan.
+        **{name: value for name, value in encode(own).items() if name != "changes"},
+        "simultaneous": simultaneous,
+        "two_phase": simultaneous and not at_once,
+        "first": steps[0].host,
+        "hosts": [step.host for step in steps],
+        "enough": turn.enough if simultaneous else 0,
+        "needs": sorted(needed - {host}),
+    }
+
+
+def credentials(desired: Desired) -> dict[str, str]:
+    """Client certificates that the cluster's servers accept, by the modules' option names: a server's own certificate
+    usually works for clients, too.
+
+    Empty if clients connect without TLS, or need no certificate.
+    """
+    settings = desired.environment
+    authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
+    if not authority or not any(url.startswith("https:") for url in desired.client_urls):
+        return {}
+    kind = "ETCD_CLIENT_" if settings.get("ETCD_CLIENT_CERT_FILE") else "ETCD_"
+    files = (authority, settings.get(f"{kind}CERT_FILE", ""), settings.get(f"{kind}KEY_FILE", ""))
+    paths = [on_host(desired.unit, path) for path in files]
+    return dict(zip(("ca_path", "client_cert", "client_key"), paths))
+
+
+def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.Sequence[str]) -> dict[str, str]:
+    """The environment for etcdctl on the host, so that it also reaches the ``others`` directly with ``--cluster``.
+
+    A member that stands by does not serve at the URLs that it advertises.
+    """
+    stands_by = STANDS_BY in desired.environment
+    own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
+    names = {"ca_path": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
+    hosts = {urllib.parse.urlsplit(url).hostname or "" for url in (*desired.client_urls, *others)}
+    variables = {"ETCDCTL_ENDPOINTS": own, "NO_PROXY": ",".join(sorted(hosts))}
+    if desired.environment.get("ETCD_AUTO_TLS") == "true" and "ca_path" not in login:
+        # No authority has signed its certificate.
+        variables.update(ETCDCTL_INSECURE_TRANSPORT="false", ETCDCTL_INSECURE_SKIP_TLS_VERIFY="true")
+    return {**variables, **{names[option]: path for option, path in login.items()}}
+
+
+def peers(
+    desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
+) -> list[str]:
+    """Return the client URLs of the other members, desired and listed, including those of absent hosts.
+
+    Listed URLs that would lead the host to itself are left out, as are the URLs of members that are ``leaving``.
+    """
+    alone = len({spec.machine for spec in cluster.specs}) <= 1
+    desired_urls = [
+        url
+        for spec in cluster.specs
+        if spec.host not in (desired.host, *cluster_plan.proxies) and spec.name not in leaving and not spec.stands_by
+        for url in members.desired[spec.host].client_urls
+    ]
+    listed = [
+        url
+        for member in members.listed
+        if not member.is_learner and member.name not in leaving and member.id not in leaving
+        for url in member.client_urls
+    ]
+    usable = [url for url in listed if not unreachable(host_of(url), alone=alone)]
+    return [url for url in dict.fromkeys([*desired_urls, *usable]) if url not in desired.client_urls]

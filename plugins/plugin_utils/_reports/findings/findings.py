@@ -1,0 +1,345 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What makes a cluster slow or will stop it, from what its members and their hosts show. Pure."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import itertools
+import math
+import typing as t
+
+from ....module_utils._core.duration import duration_text
+from ....module_utils._core.finding import (
+    CLOCK_DIFFERENCE,
+    DATABASE_COMMIT,
+    HISTORY,
+    LAG,
+    LEADER_CHANGES,
+    LOG_WRITE,
+    MEMORY,
+    OPEN_FILES,
+    WAITING,
+    Finding,
+    ObservedPeer,
+    ObservedPerformance,
+    finding,
+    longest_write,
+    milliseconds,
+    slow_writes,
+    waiting_share,
+)
+from ....module_utils._core.model import ObservedHost, size_text
+from ....module_utils._core.settings.container_mappings import volume_of
+from ....module_utils._core.version import Version
+from ..._desired.datacenters import STANDS_BY
+from ..._desired.settings import environment_variable, in_effect
+
+# --- Histograms as Prometheus has them ---
+
+_SHARE = 0.99
+_FEWEST = 3
+
+
+@dataclasses.dataclass(frozen=True)
+class Histogram:
+    """How many events took at most so many seconds, by ascending bounds. The last bound is infinite."""
+
+    bounds: tuple[float, ...] = (math.inf,)
+    counts: tuple[float, ...] = (0.0,)
+
+    @classmethod
+    def read(cls, values: t.Mapping[str, float], name: str) -> Histogram:
+        """The histogram ``name`` from a server's metrics, empty if there is none."""
+        start, end = f'{name}_bucket{{le="', '"}'
+        buckets = sorted(
+            (float(series[len(start) : -len(end)]), count)
+            for series, count in values.items()
+            if series.startswith(start) and series.endswith(end)
+        )
+        return cls(*zip(*buckets)) if buckets else cls()
+
+    def since(self, earlier: Histogram) -> Histogram:
+        """The events after an earlier histogram of the same process."""
+        return Histogram(self.bounds, tuple(now - before for now, before in zip(self.counts, earlier.counts)))
+
+    @property
+    def total(self) -> float:
+        return self.counts[-1]
+
+    @property
+    def percentile(self) -> float:
+        """The seconds within which 99 % of the events were over, as ``histogram_quantile`` estimates it."""
+        return _between(_SHARE * self.total, self.counts, self.bounds)
+
+    def exceeds(self, limit: float) -> bool:
+        """Whether more than 1 % of the events took longer than ``limit``, by more than chance explains.
+
+        Few events prove it only if most of them did: then one that had to wait does not count.
+        """
+        slow = self.total - _between(limit, self.bounds, self.counts)
+        expected = (1 - _SHARE) * self.total
+        return slow >= _FEWEST and slow > expected + 3 * math.sqrt(expected)
+
+
+def _between(at: float, places: t.Iterable[float], values: t.Iterable[float]) -> float:
+    """The value at a place, estimated from those at ascending ones, or the one before it if the next has no end."""
+    former, lower = 0.0, 0.0
+    for place, value in zip(places, values):
+        if place >= at and place > former:
+            has_end = math.isfinite(place) and math.isfinite(value)
+            return lower + (value - lower) * (at - former) / (place - former) if has_end else lower
+        former, lower = place, value
+    return 0.0
+
+
+# --- What makes a cluster slow or will stop it, from what its members and their hosts show ---
+
+_DAY = 86400
+_FEW = 100  # writes during the measurement
+_ENOUGH = 1000  # writes since the start, the first of which are slow everywhere
+_WRITES = (
+    ("writes to the log", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
+    ("commits to the database", "etcd_disk_backend_commit_duration_seconds", DATABASE_COMMIT),
+)
+_OLDEST = Version(3, 4, 0)
+_COMMITTED, APPLIED = "etcd_server_proposals_committed_total", "etcd_server_proposals_applied_total"
+
+# Settings that members should have in common. All versions of etcd have them.
+_COMMON_SETTINGS = (
+    "heartbeat-interval",
+    "election-timeout",
+    "quota-backend-bytes",
+    "max-request-bytes",
+    "max-txn-ops",
+    "auto-compaction-mode",
+    "auto-compaction-retention",
+)
+
+
+class Server(t.NamedTuple):
+    """A member whose performance was measured."""
+
+    name: str
+    host: ObservedHost
+    performance: ObservedPerformance
+
+    @property
+    def id(self) -> str:
+        status = self.host.local.status if self.host.local is not None else None
+        return status.member_id if status is not None else self.host.data.member_id
+
+    @property
+    def version(self) -> str:
+        versions = self.host.local.versions if self.host.local is not None else None
+        return versions.server if versions is not None else ""
+
+    @property
+    def age(self) -> float:
+        """The seconds since its start."""
+        return self.performance.after.time - self.value("process_start_time_seconds")
+
+    @property
+    def waits(self) -> float:
+        """See ``waiting_share``."""
+        return waiting_share(self.performance.ran, self.performance.waited)
+
+    def value(self, series: str) -> float:
+        """A present metric, 0 if it is missing."""
+        return self.performance.after.series.get(series, 0.0)
+
+    def setting(self, name: str) -> str:
+        """What a setting means, with the same text for ``1h`` and ``60m``."""
+        return in_effect(name, self.configured(name), self.host.version or _OLDEST)
+
+    def configured(self, name: str) -> str:
+        """A setting as the server has it, empty for the default."""
+        return self.host.running.get(environment_variable(name), "")
+
+    @property
+    def stands_by(self) -> bool:
+        """Whether it is a learner in another data center."""
+        return STANDS_BY in self.host.running
+
+
+def findings_of(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
+    """The findings about a cluster, the most urgent first."""
+    if not servers:
+        return ()
+    own = [(code, server.name, check(server)) for code, check in _OWN_CHECKS.items() for server in servers]
+    evidence = itertools.chain(own, *(check(servers) for check in _CHECKS))
+    return tuple(finding(code, subject or cluster, reason) for code, subject, reason in evidence if reason)
+
+
+# The code of a finding, the member (empty for the whole cluster), and the evidence.
+_Evidence = t.Iterator[t.Tuple[str, str, str]]
+
+
+def _open_files(server: Server) -> str:
+    files, limit = server.value("process_open_fds"), server.value("process_max_fds")
+    return f"etcd has {files:,.0f} of {limit:,.0f} files and connections open" if files > OPEN_FILES * limit > 0 else ""
+
+
+def _volume(server: Server) -> str:
+    volume = volume_of(server.host.data.path)
+    return f"`volume prune` deletes {volume}" if volume else ""
+
+
+def _package(server: Server) -> str:
+    return f"{server.host.files.package} is installed" if server.host.files.package else ""
+
+
+def _memory(server: Server) -> str:
+    used, limit = server.performance.memory_used, server.performance.memory_limit
+    return f"{size_text(used)} of {size_text(limit)} are in use" if used > MEMORY * limit > 0 else ""
+
+
+def _processors(server: Server) -> str:
+    return f"etcd has to wait for one {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
+
+
+def _slow_disk(server: Server) -> str:
+    reasons = (_slow_writes(server, writes, series, limit) for writes, series, limit in _WRITES)
+    return next(filter(None, reasons), "")
+
+
+def _slow_writes(server: Server, writes: str, series: str, limit: float) -> str:
+    """The evidence from the time of the measurement. Without writes in it, that since a start within the last day."""
+    before, after = server.performance.before, server.performance.after
+    ever = Histogram.read(after.series, series)
+    recent = ever.since(Histogram.read(before.series, series))
+    longest = longest_write(limit, server.waits)
+    if recent.exceeds(longest):
+        return slow_writes(recent.total, f"{writes} in {after.time - before.time:.0f} s", recent.percentile, limit)
+    if recent.total < _FEW and ever.total >= _ENOUGH and server.age <= _DAY and ever.exceeds(longest):
+        return slow_writes(
+            ever.total, f"{writes} since the start {duration_text(server.age)} ago", ever.percentile, limit
+        )
+    return ""
+
+
+def _slow_network(servers: t.Sequence[Server]) -> _Evidence:
+    names = {server.id: server.name for server in servers}
+    peers = [(peer.round_trip, server, peer) for server in servers for peer in server.performance.peers]
+    if not peers:
+        return
+    round_trip, server, peer = max(peers, key=lambda trip: trip[0])
+    heartbeat = int(server.setting("heartbeat-interval")) / 1000
+    if round_trip > heartbeat:
+        way = f"from {server.name} to {names.get(peer.id, peer.id)} and back"
+        yield (
+            "network-slow",
+            "",
+            f"{way} takes {milliseconds(round_trip)}, heartbeat-interval is {milliseconds(heartbeat)}",
+        )
+
+
+def _leader_changes(servers: t.Sequence[Server]) -> _Evidence:
+    changes = max(server.performance.leader_changes for server in servers)
+    if changes > LEADER_CHANGES:
+        yield "leader-unstable", "", f"{changes} times in the last hour"
+
+
+def _lagging(servers: t.Sequence[Server]) -> _Evidence:
+    """A member that still lacks what the leader had earlier does lag, however busy the cluster is."""
+    leader = next((server for server in servers if server.value("etcd_server_is_leader")), None)
+    if leader is None:
+        return
+    earlier = leader.performance.before
+    ahead = {leader.id: 0.0, **{peer.id: peer.ahead for peer in leader.performance.peers}}
+    for server in servers:
+        applied = server.value(APPLIED)  # 0 until it has applied an entry since its start
+        if not applied or server.id not in ahead or server.value("etcd_server_is_learner"):
+            continue
+        seconds = server.performance.after.time - ahead[server.id] - earlier.time
+        missing = earlier.series.get(_COMMITTED, 0.0) - applied
+        if seconds >= 1 and missing > LAG:
+            yield (
+                "member-lags",
+                server.name,
+                f"it lacks {missing:,.0f} entries that {leader.name} had {seconds:.0f} s before",
+            )
+
+
+def _clocks(servers: t.Sequence[Server]) -> _Evidence:
+    """Clocks that differ from the middle one, as the member with the most peers sees them."""
+    viewer = max(servers, key=lambda server: len(server.performance.peers))
+    names = {server.id: server.name for server in servers}
+    clocks = [*viewer.performance.peers, ObservedPeer(viewer.id, 0.0, 0.0)]
+    middle = sorted(clocks, key=lambda clock: clock.ahead)[(len(clocks) - 1) // 2]
+    for clock in clocks:
+        difference = clock.ahead - middle.ahead
+        if abs(difference) - (clock.round_trip + middle.round_trip) / 2 > CLOCK_DIFFERENCE:
+            direction = "ahead of" if difference > 0 else "behind"
+            yield (
+                "clock-differs",
+                names.get(clock.id, clock.id),
+                f"it is {duration_text(abs(difference))} {direction} that of {names.get(middle.id, middle.id)}",
+            )
+
+
+def _history(servers: t.Sequence[Server]) -> _Evidence:
+    if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
+        return
+    server = max(servers, key=lambda candidate: candidate.age)
+    compacted = max(server.value("etcd_debugging_mvcc_compact_revision"), 0)
+    revisions = server.value("etcd_debugging_mvcc_current_revision") - compacted
+    if revisions > HISTORY and (not compacted or _compacted_long_ago(server)):
+        yield "history-kept", "", f"it has {revisions:,.0f} revisions"
+
+
+def _compacted_long_ago(server: Server) -> bool:
+    """Whether the last compaction is more than a day ago. Unknown before 3.5, and for servers that started since."""
+    last = server.performance.after.series.get("etcd_debugging_mvcc_db_compaction_last")
+    return last is not None and min(server.performance.after.time - last, server.age) > _DAY
+
+
+def _versions(servers: t.Sequence[Server]) -> _Evidence:
+    versions = {server.name: server.version for server in servers if server.version}
+    differences = _differences(versions, versions)
+    if differences:
+        yield "versions-differ", "", differences
+
+
+def _settings(servers: t.Sequence[Server]) -> _Evidence:
+    differences = []
+    servers = [server for server in servers if not server.stands_by]  # which has no quota
+    for name in _COMMON_SETTINGS:
+        meanings = {server.name: server.setting(name) for server in servers}
+        texts = {server.name: server.configured(name) or server.setting(name) for server in servers}
+        differences.append((name, _differences(texts, meanings)))
+    if any(text for _name, text in differences):
+        yield "settings-differ", "", "; ".join(f"{name} is {text}" for name, text in differences if text)
+
+
+def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> str:
+    """Which members have which text; empty if all mean the same."""
+    members: dict[str, list[str]] = collections.defaultdict(list)
+    for name, meaning in meanings.items():
+        members[meaning].append(name)
+    if len(members) < 2:
+        return ""
+    return ", ".join(f"{texts[names[0]]} on {' and '.join(names)}" for names in members.values())
+
+
+# What each server shows by itself, and then what they show together.
+_OWN_CHECKS = {
+    "data-in-volume": _volume,
+    "open-files-high": _open_files,
+    "memory-high": _memory,
+    "processors-busy": _processors,
+    "package-scripts": _package,
+    "disk-slow": _slow_disk,
+}
+_CHECKS = (
+    _slow_network,
+    _leader_changes,
+    _lagging,
+    _clocks,
+    _history,
+    _versions,
+    _settings,
+)

@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The table of the history, with times in the zone of the controller. Pure."""
+
+from __future__ import annotations
+
+import datetime as dt
+import math
+import typing as t
+
+from ....module_utils._core.duration import moment_option, moment_text
+from ....module_utils._core.model import size_text
+from ....module_utils._core.text import aligned, shortened, variable_option
+
+_NAME, _VALUE = 60, 100  # columns
+_DAY = "%Y-%m-%d"
+_UNCERTAIN = ", or refused: not known whether it was applied"
+_LEAVE_OTHERS = "-e etcd_restore_keys_overwrite=false"
+
+Data = t.Mapping[str, t.Any]
+
+
+def with_times(changes: t.Iterable[Data], others: t.Iterable[t.Sequence[float | None]]) -> t.Iterator[dict[str, t.Any]]:
+    """Changes with the time when most members had them: one that was down has what was written meanwhile later.
+
+    :param others: when the other members' logs had each change.
+    """
+    for change, *seen in zip(changes, *others):
+        times = sorted(moment for moment in (*seen, change["time"] if change["exact"] else None) if moment is not None)
+        # Any log can restore what was before the first time, even if the clocks of hosts differ.
+        known = {"time": times[(len(times) - 1) // 2], "exact": True, "first": times[0]} if times else {}
+        yield {**change, **known}
+
+
+def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
+    """A table for a terminal, and what to do next.
+
+    :param keys: what the names of the keys begin with that were asked for.
+    :param source: where the changes were read.
+    :param restore: the command that restores the cluster.
+    """
+    changes = result["changes"]
+    since, until = (_local(result[name]) for name in ("since", "until"))
+    if since.utcoffset() != until.utcoffset():  # clocks show an hour twice, or not at all
+        since, until = (moment.astimezone(dt.timezone.utc) for moment in (since, until))
+    several_days = since.date() != until.date()
+    where = f" below {', '.join(keys)}" if keys else ""
+    known = " found" if result["gaps"] else ""
+    count = f"{len(changes)} {'change' if len(changes) == 1 else 'changes'}" if changes else f"no changes{known}"
+    end = f"{until:%Y-%m-%d %H:%M:%S %Z}" if several_days else f"{until:%H:%M:%S %Z}"
+    lines = [f"{count}{where} from {since:%Y-%m-%d %H:%M:%S} to {end}{source}"]
+    if changes:
+        heads = ["TIME", "REVISION", "WHAT", "USER", "THROUGH", *(["VALUE"] if values else [])]
+        lines += aligned([heads, *(_row(change, since.tzinfo, several_days, values=values) for change in changes)])
+    if result["more"]:
+        text = "Set etcd_history_since or etcd_history_until to go on, or etcd_history_limit"
+        lines.append(f"  There are more than {len(changes):,}. {text}")
+    if any(not change["exact"] for change in changes):
+        lines.append("  by: it happened then or before. Nothing had read the log for a while, or several requests fit")
+    lines += [
+        f"  NOT KNOWN: what was changed from {moment_text(since)} to {moment_text(until)}, of which there is no log"
+        for since, until in result["gaps"]
+    ]
+    if result["gaps"] == [[result["since"], result["until"]]]:
+        lines.append("  → to archive the log from now on, set etcd_backup_every and run quorum.etcd.site")
+    return "\n".join([*lines, *_remedy(changes, restore)])
+
+
+def _local(moment: float) -> dt.datetime:
+    return dt.datetime.fromtimestamp(moment, dt.timezone.utc).astimezone()
+
+
+def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bool) -> list[str]:
+    moment = dt.datetime.fromtimestamp(change["time"], zone)
+    clock = f"{moment:%H:%M:%S}.{moment.microsecond // 100_000}"
+    users, members = (" or ".join(each or "-" for each in change[name]) for name in ("users", "members"))
+    cells = [
+        ("" if change["exact"] else "by ") + (f"{moment:{_DAY}} {clock}" if several_days else clock),
+        f"{change['revision']:,}" if change["revision"] else "-",
+        (change["text"] or _keys_text(change)) + ("" if change["certain"] else _UNCERTAIN),
+        users if change["users"] else "not known",
+        "-" if change["lease_ended"] else members or "-",
+        *([_value_text(change)] if values else []),
+    ]
+    return [cell.replace("\n", "\\n") for cell in cells]
+
+
+def _keys_text(change: Data) -> str:
+    """What happened to one key or several."""
+    first, count = change["key_changes"][0], change["count"]
+    if count > 1:
+        actions = {key["action"] for key in change["key_changes"]}
+        done = "written" if "deleted" not in actions else "deleted" if len(actions) == 1 else "written or deleted"
+        done = "gone, their lease ended" if change["lease_ended"] else done
+        directory = change["prefix"].rpartition("/")[0]
+        where = f"below {shortened(directory, _NAME)}/" if directory else f"{shortened(change['prefix'], _NAME)}…"
+        return f"{count:,} keys {done}, {where}"
+    name = shortened(first["key"], _NAME)
+    if first["action"] == "deleted":
+        return f"{name} gone, its lease ended" if change["lease_ended"] else f"{name} deleted"
+    return f"{name} {first['action']}, {size_text(first['size'])}"
+
+
+def _value_text(change: Data) -> str:
+    key = change["key_changes"][0] if change["count"] == 1 else {}
+    value = key.get("value") if key.get("value") is not None else key.get("former_value")
+    return "" if value is None else shortened(value, _VALUE)
+
+
+def _remedy(changes: t.Sequence[Data], restore: str) -> list[str]:
+    """How to bring back the most keys that one request has deleted, and leave others whose names begin like theirs."""
+    deleted = [
+        change
+        for change in changes
+        if change["exact"] and change["prefix"] and "\\" not in change["prefix"] and not change["lease_ended"]
+        if all(key["action"] == "deleted" for key in change["key_changes"])
+    ]
+    if not deleted:
+        return []
+    change = max(deleted, key=lambda change: (change["count"], change["time"]))
+    moment = moment_option(math.floor(change.get("first", change["time"]) * 1000 - 1) / 1000)
+    keys = variable_option("etcd_restore_keys", [change["prefix"]])
+    what = "the key" if change["count"] == 1 else f"the {change['count']:,} keys"
+    return [f"  → to bring {what} back: {restore} -e etcd_restore={moment} {keys} {_LEAVE_OTHERS}"]

@@ -1,0 +1,449 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The status of clusters, as rows and other data. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import typing as t
+
+from ....module_utils._backup.wal_archive.pieces import joined
+from ....module_utils._cluster.health import ServersView, row_of, view_of
+from ....module_utils._cluster.quorum import listed_members, quorum
+from ....module_utils._core.finding import Finding, ObservedPerformance
+from ....module_utils._core.identity import Identity, known_ids
+from ....module_utils._core.model import Member, ObservedHost, Space, fill, size_text
+from ....module_utils._data_directory.catching_up import rejection_text, rejects_leader
+from ....module_utils._machine.systemd_jobs import queued_text
+from ..._controller_state.tls.own import first_expiry
+from ..._desired.datacenters import STANDS_BY
+from ..._desired.variables import cluster_id_of, ids_of
+from ..._pipeline.restore_source import HostBackup, backups_on, newest_snapshot, own_backups
+from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
+from ..._planner.split import label_clusters
+from ..findings.findings import APPLIED, Server, findings_of
+
+_CHANGES = 3  # shown
+_HOUR = 3600
+_SEGMENT = 64 * 2**20  # the space that etcd needs for a new file of its log
+HIDDEN = "cannot be observed without become: true"
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    """One member, or a host that is not a member.
+
+    ``role`` is one of:
+    ``leader``, ``follower``, ``learner``;
+    ``unstarted``: listed, but has never started;
+    ``unobserved``: listed, but not observed on any host of the inventory;
+    ``learner (unobserved)``: the same, listed as a learner;
+    ``none``: a host without a listed member;
+    ``unknown``: running but not answering, or it could not be observed;
+    ``down``: not running.
+
+    ``lag`` is the number of raft entries behind the leader. ``since`` is the process's start time (epoch).
+    ``denied``: the server requires authentication. ``valid_until`` is when its certificates expire (epoch).
+    ``stands_by`` is the data center of a member that does.
+    """
+
+    name: str
+    host: str
+    role: str
+    healthy: bool
+    id: str = ""
+    version: str = ""
+    db_size: int = 0
+    db_size_in_use: int = 0
+    raft_index: int = 0
+    lag: int | None = None
+    alarms: tuple[str, ...] = ()
+    since: float | None = None
+    problem: str = ""
+    denied: bool = False
+    valid_until: float | None = None
+    stands_by: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Backup:
+    """The newest snapshot of a cluster. ``time`` is in seconds since the epoch, and ``count`` how many there are."""
+
+    host: str
+    path: str
+    time: float
+    revision: int
+    proven: bool
+    count: int
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterChange:
+    """What was done on one or several hosts. ``time`` is that of the last one (epoch)."""
+
+    time: float
+    hosts: tuple[str, ...]
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterStatus:
+    """The status of a cluster. ``quorum`` is true if a member returned the linearizable member list.
+
+    It is ``None`` if the members that could not be observed, or do not list the others, may be a quorum.
+
+    ``parts`` are the clusters if the hosts are in several. Then all together have no ID, quorum or backup. The last
+    part may have the hosts of which it is not known in which they are. It has no ID. ``unidentified`` are the hosts
+    that serve, but do not show the ID of their cluster, so that they may be in another one.
+
+    ``alarms`` are
+    the kinds of raised alarms, including those of former members. ``findings`` are what makes the cluster slow, or will
+    stop it. ``backup`` is the newest snapshot, and ``other_backups`` how many the hosts have of other clusters with
+    this name. ``damaged`` are newer ones, and ``backup_failed`` the hosts whose last scheduled one failed, each with
+    its unit in ``backup_units``. In the spans of time in ``moments``, any moment can be restored. ``stored`` is when
+    something was last stored in the restic repository (epoch), and ``not_stored`` which hosts cannot, and why.
+    ``backups_unknown`` are the hosts whose backup directories do not answer, each with the reason.
+    ``fullest`` is the database that is closest to its quota, and ``free`` what defragmenting it would give back.
+    ``changes`` are the last ones, the newest first. ``reboots`` are the hosts whose machines need a reboot, and why.
+    ``fencing`` describes the members that are fenced, and what keeps fencing from working.
+    """
+
+    name: str
+    id: str
+    quorum: bool | None
+    rows: tuple[Row, ...]
+    alarms: tuple[str, ...] = ()
+    backup: Backup | None = None
+    other_backups: int = 0
+    backup_failed: tuple[str, ...] = ()
+    backup_units: tuple[str, ...] = ()
+    damaged: tuple[str, ...] = ()
+    moments: tuple[tuple[float, float], ...] = ()
+    scheduled: bool = False
+    stored: float = 0.0
+    not_stored: tuple[str, ...] = ()
+    backups_unknown: tuple[str, ...] = ()
+    fullest: Space | None = None
+    free: int = 0
+    findings: tuple[Finding, ...] = ()
+    changes: tuple[ClusterChange, ...] = ()
+    reboots: tuple[str, ...] = ()
+    fencing: tuple[str, ...] = ()
+    unidentified: tuple[str, ...] = ()
+    parts: tuple[ClusterStatus, ...] = ()
+
+
+def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
+    found = newest_snapshot(own, now)
+    if found is None:
+        return None
+    host, newest = found
+    count = sum(backup.count for _host, backup in own)
+    return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count)
+
+
+def _changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...]:
+    """The last changes. What hosts did one after the other for the same reason is one change."""
+    entries = sorted(
+        ((change.time, host, change.text) for host, each in observed.items() for change in each.files.past_changes),
+        key=lambda entry: entry[0],
+        reverse=True,
+    )
+    changes: list[ClusterChange] = []
+    for time, host, text in entries:
+        last = changes[-1] if changes else None
+        if last is not None and last.text == text and host not in last.hosts and last.time - time < _HOUR:
+            changes[-1] = dataclasses.replace(last, hosts=(host, *last.hosts))
+        else:
+            changes.append(ClusterChange(time, (host,), text))
+    return tuple(changes[:_CHANGES])
+
+
+def _spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple[Space, int]]:
+    """The database of each member with its free space."""
+    for host in observed.values():
+        if host.local is not None and host.local.status is not None and host.process is not None:
+            quota = int(host.process.environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0)
+            status = host.local.status
+            yield Space(status.db_size, quota), status.db_size - status.db_size_in_use
+
+
+def cluster_status(
+    name: str,
+    observed: t.Mapping[str, ObservedHost],
+    absent: t.Mapping[str, str],
+    names: t.Mapping[str, str],
+    performance: t.Mapping[str, ObservedPerformance] | None = None,
+) -> ClusterStatus:
+    """The status of the hosts with one ``etcd_cluster_name``, which may be in several clusters.
+
+    ``absent`` has the reason for each host without an observation; ``names`` are the members' names by host.
+    ``performance`` is that of the hosts on which it was measured.
+    """
+    measured = performance or {}
+    whole = _status_of(name, observed, absent, names, measured)
+    found = _clusters_of(observed)
+    if len(found) < 2:
+        return whole
+    parts = []
+    for cluster, hosts in _placed(found, observed, names):
+        part = _status_of(
+            name,
+            {host: observed[host] for host in observed if host in hosts},
+            {host: why for host, why in absent.items() if host in hosts},
+            {host: names[host] for host in hosts},
+            measured,
+        )
+        others = {names[host] for host in names if host not in hosts}
+        rows = tuple(
+            dataclasses.replace(row, problem="its host is in another cluster")
+            if not row.host and row.name in others
+            else row
+            for row in part.rows
+        )
+        parts.append(dataclasses.replace(part, id=cluster, rows=rows))
+    return dataclasses.replace(
+        whole,
+        id="",
+        quorum=None,
+        rows=tuple(row for part in parts for row in part.rows),
+        findings=tuple(finding for part in parts for finding in part.findings),
+        backup=None,
+        moments=(),
+        stored=0.0,
+        parts=tuple(parts),
+    )
+
+
+def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
+    """The clusters that run, or that there is data of if none does: their IDs and hosts."""
+    clusters: dict[tuple[str, str], set[str]] = {}
+    labels = label_clusters(observed)
+    for host, each in observed.items():
+        cluster = cluster_id_of(each)
+        key = (cluster, labels[host])
+        if cluster:
+            clusters.setdefault(key, set()).add(host)
+    running = {key: hosts for key, hosts in clusters.items() if any(_runs(observed[host]) for host in hosts)}
+    return [(cluster, hosts) for (cluster, _host), hosts in (running or clusters).items()]
+
+
+def _runs(observed: ObservedHost) -> bool:
+    return observed.process is not None or observed.local is not None
+
+
+def _placed(
+    found: t.Sequence[tuple[str, set[str]]], observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]
+) -> list[tuple[str, set[str]]]:
+    """The clusters with all hosts. Those that do not show their cluster are in the only one that lists their names, or
+    else in none.
+    """
+    listed = [{member.name for member in listed_members(observed[host] for host in hosts)} for _id, hosts in found]
+    placed = [(cluster, set(hosts)) for cluster, hosts in found]
+    left = set(names).difference(*(hosts for _cluster, hosts in found))
+    for host in tuple(left):
+        listing = [number for number, members in enumerate(listed) if names[host] in members]
+        if len(listing) == 1:
+            placed[listing[0]][1].add(host)
+            left.remove(host)
+    return [*placed, ("", left)] if left else placed
+
+
+def _status_of(
+    name: str,
+    observed: t.Mapping[str, ObservedHost],
+    absent: t.Mapping[str, str],
+    names: t.Mapping[str, str],
+    performance: t.Mapping[str, ObservedPerformance],
+) -> ClusterStatus:
+    """The status of one cluster: rows for all hosts in the inventory's order, then for listed members without one."""
+    answers = [host.local for host in observed.values() if host.local is not None]
+    listed = listed_members(observed.values(), with_quorum=True)
+    members = listed or listed_members(observed.values())
+    statuses = [local.status for local in answers if local.status is not None]
+    view = view_of(answers)
+    if view.leader_index is None:
+        view = view._replace(leader_index=max((status.raft_index for status in statuses), default=0))
+    cluster = next((status.cluster_id for status in statuses), "")
+    rows, listed_ids = [], set()
+    for host in [*observed, *absent]:
+        member = _member_of(observed.get(host), names[host], members)
+        if member is not None:
+            listed_ids.add(member.id)
+        if host in observed:
+            row = _row(host, names[host], observed[host], member, view, cluster)
+            applied = performance[host].after.series.get(APPLIED) if host in performance else None
+            if row.lag is None and applied:  # with users, learners only tell by their metrics
+                row = dataclasses.replace(row, lag=max((view.leader_index or 0) - int(applied), 0))
+            data = observed[host].data
+            if rejects_leader(data.stuck_term, answers):
+                problem = (
+                    f"{row.problem.rstrip('.')}: {rejection_text(data.stuck_term, data.path)}. Keep that directory"
+                )
+                row = dataclasses.replace(row, problem=problem)
+            rows.append(row)
+        else:
+            rows.append(_unobserved(member, names[host], host, absent[host]))
+    rows += [_unobserved(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids]
+    backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
+    kept = list(backups_on(observed))
+    identity = Identity(known_ids(ids_of(observed.values())), members=tuple(names.values()))
+    own = own_backups(identity, kept)[1]
+    servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
+    fullest, free = max(_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
+    lost = find_lost_members(observed.values())
+    return ClusterStatus(
+        name=name,
+        id=cluster,
+        quorum=True if listed else _quorum_unlisted(observed, absent),
+        rows=tuple(rows),
+        alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
+        backup=_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
+        other_backups=sum(backup.count for pair in kept if pair not in own for backup in pair[1:]),
+        backup_failed=tuple(host for host, backup in backups.items() if backup.failed),
+        backup_units=tuple(
+            f"{observed[host].service.name}-backup" for host, backup in backups.items() if backup.failed
+        ),
+        damaged=tuple(f"{path} on {host}" for host, backup in own for path in backup.damaged),
+        moments=joined(span for _host, backup in own for span in backup.moments),
+        scheduled=any(backup.scheduled for backup in backups.values()),
+        stored=max((backup.stored for backup in backups.values()), default=0.0),
+        not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),
+        backups_unknown=tuple(f"{host}: {backup.problem}" for host, backup in backups.items() if backup.problem),
+        fullest=fullest,
+        free=free,
+        findings=findings_of(name, servers),
+        changes=_changes(observed),
+        fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
+        reboots=tuple(
+            f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
+        ),
+        unidentified=tuple(
+            host
+            for host, each in observed.items()
+            if len(names) > 1 and each.local is not None and each.local.may_be_healthy and not cluster_id_of(each)
+        ),
+    )
+
+
+def _member_of(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
+    identity = observed.data.member_id if observed is not None else ""
+    if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
+        identity = observed.local.status.member_id
+    if identity:
+        return next((member for member in members if member.id == identity), None)
+    return next((member for member in members if member.name == name), None)
+
+
+def _unobserved(member: Member | None, name: str, host: str, problem: str) -> Row:
+    if member is None:
+        return Row(name, host, "unobserved", healthy=False, problem=problem)
+    role = "learner (unobserved)" if member.is_learner else "unobserved"
+    return Row(member.label, host, role, healthy=False, id=member.id, problem=problem)
+
+
+def _hidden(observed: ObservedHost) -> str:
+    """Why it is unknown whether a server is running; empty if the host could be observed."""
+    service, process = observed.service, observed.process
+    if observed.local is not None:
+        return ""
+    if process is not None:
+        if observed.system.uid and (observed.data.problem or not process.executable):
+            return HIDDEN
+        return "its client URL is unknown"
+    if not observed.system.uid:
+        return ""
+    if service.main_pid:
+        return HIDDEN
+    # systemd reports inactive units to all users; processes of a Procfile and containers are only visible to root.
+    by_unit = service.exists and not (observed.files.unit or "").startswith(f"{service.name}:")
+    runs = service.state in ("active", "reloading")
+    return HIDDEN if observed.data.problem and (runs or not by_unit) else ""
+
+
+def _may_serve(observed: ObservedHost) -> bool:
+    """Whether the server may be healthy, as far as the observation shows."""
+    return observed.local.may_be_healthy if observed.local is not None else bool(_hidden(observed))
+
+
+def _quorum_unlisted(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
+    """The quorum if no member lists the others: ``None`` if those that may be healthy could be a quorum, otherwise
+    ``False``.
+    """
+    voters = [host for host in observed.values() if _votes(host)]
+    if any(host.local is not None and host.local.healthy for host in voters):
+        return None
+    serving = sum(_may_serve(host) for host in voters) + len(absent)
+    return None if serving and serving >= quorum(len(voters) + len(absent)) else False
+
+
+def _votes(observed: ObservedHost) -> bool:
+    """Whether the host's member is a voter, as far as it shows."""
+    if observed.local is not None and observed.local.status is not None:
+        return not observed.local.status.is_learner
+    return observed.process is not None or observed.data.initialised
+
+
+def _row(host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str) -> Row:
+    local = observed.local
+    status = local.status if local is not None else None
+    is_other = bool(cluster) and cluster_id_of(observed) not in ("", cluster)
+    identity = status.member_id if status else "" if is_other else observed.data.member_id
+    server = row_of(member or Member(identity, name, peer_urls=()), local, view)
+    role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
+    data = observed.data
+    lost = observed.process is not None and data.held and not data.initialised
+    if lost:
+        problem = f"its data in {data.path} was removed, and it will stop: run quorum.etcd.site"
+    elif local is not None:
+        problem = local.problem
+    elif role == "proxy":
+        problem = ""
+    else:
+        is_unstarted = member is not None and not member.started and not observed.service.queued
+        problem = _hidden(observed) or ("" if is_unstarted else _why_down(observed))
+        if data.free is not None and data.free < _SEGMENT:
+            place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
+            problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
+        if is_other:
+            problem += f", and its data is of another cluster ({cluster_id_of(observed)}): run quorum.etcd.site"
+    expiry = first_expiry(observed)
+    settings = observed.environment or {}
+    return fill(
+        Row,
+        vars(server),
+        name=server.label,
+        host=host,
+        role=role,
+        healthy=server.healthy and not lost,
+        alarms=tuple(sorted(server.alarms)),
+        since=observed.process.started if observed.process else None,
+        problem=problem,
+        denied=local is not None and local.denied,
+        valid_until=expiry.timestamp() if expiry is not None else None,
+        stands_by=settings.get(STANDS_BY, ""),
+    )
+
+
+def _why_down(observed: ObservedHost) -> str:
+    """Explain why a server is not running, as far as its host shows."""
+    service = observed.service
+    if service.away:
+        return "stopped for a reboot of its machine"
+    if service.queued:
+        return f"its server has not started yet: systemd waits for {queued_text(service.queued_behind)}"
+    if observed.data.damage:
+        return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
+    return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")
+
+
+def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
+    """The role if no server reports one."""
+    if observed.local is not None or _hidden(observed):
+        return "learner" if member is not None and member.is_learner else "unknown"
+    if member is not None or observed.data.initialised:
+        return "down"
+    return "proxy" if observed.files.proxy else "none"

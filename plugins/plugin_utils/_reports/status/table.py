@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The status of clusters as text for a terminal. Pure."""
+
+from __future__ import annotations
+
+import datetime as dt
+import typing as t
+
+from ....module_utils._core.duration import duration_text, moment_text
+from ....module_utils._core.model import size_text
+from ....module_utils._core.text import aligned
+from ..._controller_state.tls.own import SOON
+from ..._planner.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
+from .status import HIDDEN, ClusterChange, ClusterStatus, Row
+
+_REMEDIES = {
+    "NOSPACE": "run quorum.etcd.defragment, or raise quota-backend-bytes in etcd_settings and run quorum.etcd.site",
+    "CORRUPT": "replace the member (etcd_replace_members), then disarm the alarm",
+}
+_FULL = 80  # percent of the quota
+
+
+def table(status: ClusterStatus, now: float = 0.0) -> str:
+    """The status as text for a terminal. Times are UTC. Names certificates that expire soon after ``now`` (epoch)."""
+    if not status.parts:
+        return _text_below(_title(status), status, now)
+    unplaced = f"cluster {status.name}: in none of these, or not known in which"
+    tables = [_text_below(_title(part) if part.id else unplaced, part, now) for part in status.parts]
+    return "\n\n".join([_parts_text(status), *tables])
+
+
+def _text_below(title: str, status: ClusterStatus, now: float) -> str:
+    head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
+    lines = [head, *(_cells(row) for row in status.rows)]
+    if any(row.valid_until for row in status.rows):
+        expiry_cells = (
+            "CERTIFICATES UNTIL",
+            *(_moment(row.valid_until)[:10] if row.valid_until else "-" for row in status.rows),
+        )
+        lines = [(*line, cell) for line, cell in zip(lines, expiry_cells)]
+    text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
+    text += [f"  {finding}" for finding in status.findings]
+    text += aligned(lines)
+    text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
+    text += [f"  {line}" for line in status.fencing]
+    soon = [
+        row.name for row in status.rows if row.valid_until is not None and row.valid_until - now < SOON.total_seconds()
+    ]
+    if soon:
+        text.append(f"  certificates of {', '.join(soon)} expire soon: run quorum.etcd.site, or replace your own")
+    if status.reboots:
+        text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
+    return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])
+
+
+def _parts_text(status: ClusterStatus) -> str:
+    """Which host is in which cluster."""
+    hosts = [
+        (part.id, ", ".join(row.host for row in part.rows if row.host and row.role not in ("none", "proxy")))
+        for part in status.parts
+    ]
+    known = [f"{cluster} ({members})" for cluster, members in hosts if cluster]
+    unknown = "".join(f"; not known in which: {members}" for cluster, members in hosts if members and not cluster)
+    return (
+        f"cluster {status.name}: THESE ARE {len(known)} CLUSTERS, WITH DIFFERENT KEYS: {', '.join(known)}{unknown}\n"
+        "  → if that is intended, set another etcd_cluster_name for each, or use one inventory at a time\n"
+        "  → if not, run quorum.etcd.site, which names the option that keeps one of them"
+    )
+
+
+def _title(status: ClusterStatus) -> str:
+    elsewhere = status.unidentified if status.id else ()  # perhaps
+    waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
+    voting = [row for row in status.rows if row not in waiting]
+    serving = sum(row.healthy and row.host not in elsewhere for row in voting)
+    # Without a list, each host may have a member.
+    members = sum(bool(row.id) if status.quorum else row.role != "proxy" for row in voting)
+    # Members that do not answer may be healthy, too.
+    is_sure = not elsewhere and not any(row.role == "unknown" and not row.healthy for row in status.rows)
+    healthy = "healthy" if is_sure else "known to be healthy"
+    title = (
+        f"cluster {status.name}"
+        + (f" ({status.id})" if status.id else "")
+        + (f": WRITES ARE REJECTED ({', '.join(status.alarms)})" if status.alarms else "")
+        + f": {serving} of {members} {healthy}"
+    )
+    if status.quorum is None:
+        title += f", quorum unknown: {_why_unknown(status.rows)}"
+    elif not status.quorum:
+        title += ", no quorum"
+    if waiting:
+        title += f"; {_standing_by(waiting)}"
+    if status.unidentified:
+        title += f". Not known whether in {'this' if status.id else 'one'} cluster: {', '.join(status.unidentified)}"
+    return title
+
+
+def _standing_by(rows: t.Sequence[Row]) -> str:
+    """How ready the other data center is. Without a leader, learners run and do not answer."""
+    healthy = [row for row in rows if row.healthy]
+    lags = [row.lag for row in healthy if row.lag is not None]
+    is_cut_off = not healthy and any(row.role == "learner" for row in rows)
+    behind = f"{max(lags):,} entries behind" if lags else "cut off" if is_cut_off else "not known how far behind"
+    name = next((row.stands_by for row in rows if row.stands_by), "")
+    if not name:
+        return f"not observed: {', '.join(row.name for row in rows)}, without a vote"
+    return f"{name} stands by, {len(healthy)} of {len(rows)} members, {behind}"
+
+
+def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
+    rows = [(_moment(change.time), ", ".join(change.hosts), change.text) for change in changes]
+    return aligned([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
+
+
+def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
+    if status.backup_failed:
+        where = ", ".join(status.backup_failed)
+        units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
+        yield f"  THE LAST BACKUP FAILED on {where}: see journalctl {units} there"
+    yield from (f"  NOT STORED IN THE REPOSITORY by {problem}" for problem in status.not_stored)
+    yield from (f"  BACKUPS UNKNOWN on {problem}" for problem in status.backups_unknown)
+    if status.damaged:
+        yield f"  DAMAGED BACKUPS: {', '.join(status.damaged)}: remove them"
+    backup = status.backup
+    others = f"; {status.other_backups} of other clusters with this name" if status.other_backups else ""
+    unseen = [row.host for row in status.rows if row.host and "unobserved" in row.role]
+    others += f"; not known on {', '.join(unseen)}" if unseen else ""
+    if backup is not None:
+        proof = "proven" if backup.proven else "not compared with the members"
+        age = duration_text(max(now - backup.time, 0))
+        count = f"{backup.count} kept{others}"
+        yield f"  backup: {age} ago on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
+        never = "not known" if unseen or status.backups_unknown else _never_stored(status)
+        age = f"{duration_text(max(now - status.stored, 0))} ago" if status.stored else never
+        yield f"  stored in a repository outside the hosts: {age}"
+        for since, until in reversed(status.moments):
+            ago = duration_text(max(now - until, 0))
+            yield f"  any moment can be restored from {moment_text(since)} until {ago} ago"
+    elif status.backups_unknown:
+        yield f"  backup: not known{others}"
+    elif status.scheduled:
+        yield f"  backup: none yet{others}"
+    elif status.quorum:
+        advice = "" if unseen else " (set etcd_backup_every, or run quorum.etcd.backup)"
+        yield f"  backup: none{advice}{others}"
+
+
+def _never_stored(status: ClusterStatus) -> str:
+    return "never" if status.not_stored else "never (see etcd_backup_restic)"
+
+
+def _space_text(status: ClusterStatus) -> t.Iterator[str]:
+    """The space of the fullest member, if it deserves attention."""
+    space = status.fullest
+    is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
+    if space is not None and (space.percent >= _FULL or is_loose):
+        free = size_text(status.free)
+        yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting gives {free} back"
+
+
+def _why_unknown(rows: t.Sequence[Row]) -> str:
+    reasons = []
+    if any(row.denied and row.version for row in rows):
+        reasons.append("the cluster requires authentication")
+    hidden = [row.name for row in rows if row.problem == HIDDEN]
+    if hidden:
+        reasons.append(f"{', '.join(hidden)} {HIDDEN}")
+    if not reasons and any(row.role == "unobserved" for row in rows):
+        reasons.append("not all hosts were observed")
+    return "; ".join(reasons) or "no member lists the others"
+
+
+def _cells(row: Row) -> tuple[str, ...]:
+    since = _moment(row.since) if row.since is not None else "-"
+    return (
+        row.name,
+        row.id or "-",
+        row.role,
+        "healthy" if row.healthy else "-",
+        row.version or "-",
+        size_text(row.db_size) if row.db_size else "-",
+        size_text(row.db_size_in_use) if row.db_size_in_use else "-",
+        str(row.raft_index or "-"),
+        "-" if row.lag is None else str(row.lag),
+        ",".join(row.alarms) or "-",
+        since,
+    )
+
+
+def _moment(since: float) -> str:
+    return dt.datetime.fromtimestamp(since, tz=dt.timezone.utc).strftime("%Y-%m-%d %H:%M:%SZ")

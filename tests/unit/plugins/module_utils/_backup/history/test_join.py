@@ -1,0 +1,144 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Requests that could have made the same change, as etcd writes them to its log."""
+
+from __future__ import annotations
+
+import random
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import joined, writes
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import Request, described, request_of
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encoded, fields
+from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+
+PUT, DELETE, TXN, REVOKE = 4, 5, 6, 9
+SUCCESS, FAILURE = 2, 3  # branches of a transaction
+
+
+def put(key: bytes, value: bytes, **more: int) -> bytes:
+    numbers = {"lease": 3, "ignore_value": 5, "ignore_lease": 6}
+    return encoded({1: key, 2: value, **{numbers[name]: number for name, number in more.items()}})
+
+
+def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
+    """User, field and body of each."""
+    made = []
+    for index, (user, field, body) in enumerate(requests, 1):
+        header = encoded({1: 0xBEEF << 48 | index, 2: user.encode()})
+        request = request_of(fields(encoded({3: index, 4: encoded({field: body, 100: header})})))
+        assert request is not None
+        made.append(request)
+    return made
+
+
+def users(database: StoredKeys, requests: t.Sequence[Request], *, accepted: bool = True) -> list[list[str]]:
+    """Who can have made each revision."""
+    all_writes = writes(revisions(database), (b"",))
+    return [
+        [request.by for request in made]
+        for _write, made in joined(requests, all_writes, {}, database.read, accepted=accepted)
+    ]
+
+
+def test_the_branch_that_ran_is_the_one_whose_changes_are_there() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"1")
+    database.put(b"/a", b"2")
+    branches = encoded({SUCCESS: encoded({2: put(b"/a", b"1")}), FAILURE: encoded({2: put(b"/a", b"2")})})
+    nested = encoded({SUCCESS: encoded({4: branches})})
+    assert users(database, asked(("ann", TXN, nested), ("bob", TXN, branches))) == [["ann"], ["bob"]]
+
+
+def test_a_request_that_etcd_may_have_refused_leaves_two_users() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"1")
+    requests = asked(("ann", PUT, put(b"/a", b"1")), ("bob", PUT, put(b"/a", b"1")))
+    assert users(database, requests[1:], accepted=False) == [["bob"]]
+    assert users(database, requests, accepted=False) == [["ann", "bob"]]
+
+
+def test_a_deletion_without_keys_has_made_nothing() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"1")
+    database.delete(b"/a")
+    one = encoded({1: b"/b"})
+    requests = asked(("ann", DELETE, one), ("bob", PUT, put(b"/a", b"1")), ("eve", DELETE, encoded({1: b"/a"})))
+    assert users(database, requests) == [["bob"], ["eve"]]
+
+
+def test_the_end_of_a_lease_is_not_roots_doing() -> None:
+    database = StoredKeys()
+    database.put(b"/lock", b"", lease=7)
+    database.delete(b"/lock")
+    requests = asked(("ann", PUT, put(b"/lock", b"", lease=7)), ("root", REVOKE, encoded({1: 7})))
+    assert users(database, requests) == [["ann"], [""]]
+    assert requests[1].ends_lease
+
+
+def test_a_value_or_lease_that_is_kept() -> None:
+    database = StoredKeys()
+    database.put(b"/a", b"1", lease=7)
+    database.put(b"/a", b"1")
+    database.put(b"/a", b"2")
+    requests = asked(
+        ("ann", PUT, put(b"/a", b"1", lease=7)),
+        ("bob", PUT, put(b"/a", b"", ignore_value=1)),
+        ("eve", PUT, put(b"/a", b"2", ignore_lease=1)),
+    )
+    assert users(database, requests) == [["ann"], ["bob"], ["eve"]]
+
+
+def test_names_in_other_changes_are_escaped() -> None:
+    (request,) = asked(("root", 1100, encoded({1: b"eve\x1b[2J\n"})))
+    assert described(request, {}) == ("users", "user eve\\x1b[2J\\n added")
+    assert request.member == "beef"
+
+
+def _simulated(seed: int) -> tuple[list[str], list[list[str]]]:
+    """Three users send requests that look alike. Who has made each revision, and who can have."""
+    chance, database, truth = random.Random(seed), StoredKeys(), []
+    there: dict[bytes, bytes] = {}
+    requests = []
+    for _request in range(400):
+        user, key, value = (
+            chance.choice(("ann", "bob", "eve")),
+            b"/%d" % chance.randrange(3),
+            b"%d" % chance.randrange(2),
+        )
+        kind = chance.randrange(3)
+        if kind == 0:
+            requests.append((user, PUT, put(key, value)))
+            has_written = True
+        elif kind == 1:
+            requests.append((user, DELETE, encoded({1: key})))
+            has_written, value = key in there, b""
+        else:  # it only writes if the key has some other value
+            requests.append((user, TXN, encoded({SUCCESS: encoded({2: put(key, value)})})))
+            has_written = chance.random() < 0.5
+        if has_written:
+            truth.append(user)
+        if has_written and kind == 1:
+            database.delete(key)
+            del there[key]
+        elif has_written:
+            database.put(key, value)
+            there[key] = value
+    return truth, users(database, asked(*requests))
+
+
+@pytest.mark.long
+def test_the_one_who_has_made_a_change_is_always_among_those_who_can_have() -> None:
+    uncertain = total = 0
+    for seed in range(30):
+        truth, found = _simulated(seed)
+        assert len(found) == len(truth)
+        assert [number for number, user in enumerate(truth) if user not in found[number]] == [], seed
+        uncertain += sum(len(set(possible)) > 1 for possible in found)
+        total += len(truth)
+    assert uncertain < total / 20

@@ -1,0 +1,155 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import time
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import (
+    Programs,
+    program_path,
+    programs_of,
+    reason_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+
+
+def test_the_connection_of_an_instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """As ``etcdctl.env`` has it, which is for shells."""
+    (tmp_path / "programs").mkdir()
+    os.symlink(tmp_path / "programs", tmp_path / "release")
+    text = 'export ETCDCTL_ENDPOINTS=https://n1:2379,https://n2:2379\nexport ETCDCTL_KEY="/a b"\n'
+    text += 'export ETCDCTL_CACERT="/a \\$b\\`\\\\\\"c.crt"\n'
+    (tmp_path / "etcdctl.env").write_text(text + 'export NO_PROXY=n1",${NO_PROXY:-${no_proxy-}}"\n')
+    monkeypatch.setenv("ETCDCTL_USER", "root")
+    found = programs_of(str(tmp_path))
+    assert found.endpoint == "https://n1:2379"
+    assert found.connection["ETCDCTL_KEY"] == "/a b"
+    assert found.connection["ETCDCTL_CACERT"] == '/a $b`\\"c.crt'
+    assert found.connection["NO_PROXY"] == "n1"
+    assert found.connection["ETCDCTL_USER"] == "root"
+    with pytest.raises(SnapshotError, match="no installed instance"):
+        programs_of(str(tmp_path / "nowhere"))
+
+
+@pytest.fixture
+def instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """One in a container. Podman has its image, and answers as ``podman`` does."""
+    (tmp_path / "container.env").write_text("QUORUM_IMAGE_ID=sha256:new\n")
+    monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
+    (tmp_path / "podman").write_text(
+        "#!/bin/sh\ncase $1 in image) echo null;; create) echo c1;; cp) echo x >$3/${2##*/};; esac\n"
+    )
+    (tmp_path / "podman").chmod(0o755)
+    return tmp_path
+
+
+def test_a_container_engine_that_hangs_ends_no_later_backups(instance: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The unit has no limit, as a large snapshot takes as long as it needs. So no further one would begin."""
+    (instance / "podman").write_text("#!/bin/sh\nexec sleep 30\n")
+    monkeypatch.setattr(binaries, "_ENGINE_PATIENCE", 0.5)
+    began = time.monotonic()
+    with pytest.raises(SnapshotError, match=r"podman image did nothing for .* Check podman on this host"):
+        programs_of(str(instance))
+    assert time.monotonic() < began + 25
+
+
+def test_the_programs_of_former_images_are_removed(instance: Path) -> None:
+    """Once no backup or restore can be using them. Each upgrade left a copy."""
+    copies = instance / "programs"
+    for name, age in (("sha256-old", 90_000), ("sha256-former", 3600)):
+        (copies / name).mkdir(parents=True)
+        os.utime(copies / name, (time.time() - age,) * 2)
+    assert programs_of(str(instance)).directory == str(copies / "sha256-new")
+    os.utime(copies / "sha256-new", (0, 0))
+    programs_of(str(instance))
+    assert sorted(os.listdir(copies)) == ["sha256-former", "sha256-new"]
+
+
+def test_members_are_not_asked_through_a_proxy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HTTPS_PROXY", "http://proxy.example:3128")
+    monkeypatch.setenv("NO_PROXY", "localhost")
+    (tmp_path / "etcdctl").write_text('#!/bin/sh\necho "\\"$NO_PROXY\\""\n')
+    (tmp_path / "etcdctl").chmod(0o755)
+    assert Programs(str(tmp_path)).ask("endpoint", "status") == "*"
+
+
+def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
+    """``etcdctl snapshot save`` only has a limit if it is given one."""
+    (tmp_path / "etcdctl").write_text(
+        '#!/bin/sh\ncase "$*$ETCDCTL_COMMAND_TIMEOUT" in *[0-9]s*) echo deadline exceeded >&2; exit 1;; esac\n'
+    )
+    (tmp_path / "etcdctl").chmod(0o755)
+    of_host = Programs(str(tmp_path))
+    of_host.save("snapshot.db")
+    with pytest.raises(SnapshotError, match="deadline"):
+        of_host.ask("endpoint", "status")
+
+
+@pytest.mark.parametrize(
+    ("output", "reason"),
+    [
+        ("info\nError: no space left on device\n", "no space left on device."),
+        (
+            (
+                '2026-12-20T23:53:58Z\tfatal\tbatch_tx.go:279\tfailed to commit tx\t{"error": "write db: no space"}\n'
+                "runtime.main\n\truntime/proc.go:290\n"
+            ),
+            "write db: no space.",
+        ),
+        (
+            "panic: page 7 freed\n\ngoroutine 1 [running]:\nmain.main()\n\t/src/main.go:9 +0x1d\n",
+            "panic: page 7 freed.",
+        ),
+        ('{"level":"fatal","msg":"discovery failed","error":"no data"}', "no data."),
+        ("", "exit code 2."),
+    ],
+)
+def test_the_reason_in_the_output_of_a_program(output: str, reason: str) -> None:
+    assert reason_of(output, 2) == reason
+
+
+def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Red Hat's secure_path has no /usr/local/bin."""
+    (tmp_path / "restic").write_text('#!/bin/sh\necho \'{"id": "a"}\'\n')
+    (tmp_path / "restic").chmod(0o755)
+    monkeypatch.setenv("PATH", "/nowhere")
+    monkeypatch.setattr(binaries, "_USUAL_PATH", f"{tmp_path}:/usr/bin:/bin")
+    assert program_path("restic") == str(tmp_path / "restic")
+    assert Restic("etcd", {}).identify() == "a"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root has privileges to protect")
+def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> None:
+    etcdctl = tmp_path / "etcdctl"
+    etcdctl.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran; echo 1\n")
+    etcdctl.chmod(0o755)
+    os.chown(etcdctl, 65534, 0)
+    with pytest.raises(SnapshotError, match="etcdctl belongs to the user"):
+        Programs(str(tmp_path)).ask("member", "list")
+    assert not (tmp_path / "ran").exists()
+    os.chown(etcdctl, 0, 0)
+    assert Programs(str(tmp_path)).ask("member", "list") == 1
+
+
+def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """An empty binary that an earlier release has left is replaced."""
+    engine = tmp_path / "podman"
+    engine.write_text('#!/bin/sh\ncase $1 in image) echo null;; cp) echo binary >"$3/${2##*/}";; esac\n')
+    engine.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    synced: list[Path] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(Path(f"/proc/self/fd/{descriptor}").resolve()))
+    directory = Path(binaries.copied_programs("image", str(tmp_path)))
+    assert sorted(path.name for path in synced[:3]) == ["etcd", "etcdctl", "etcdutl"]
+    assert synced[3:] == [synced[0].parent, directory.parent]
+    assert synced[0].parent != directory, "the directory gets its name afterwards"
+    (directory / "etcdutl").write_text("")
+    assert Path(binaries.copied_programs("image", str(tmp_path)), "etcdutl").read_text() == "binary\n"

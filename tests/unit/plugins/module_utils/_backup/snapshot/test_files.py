@@ -1,0 +1,160 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, locked
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    SnapshotError,
+    keep_snapshot,
+    plain_name,
+    prune,
+    snapshots,
+    verify,
+)
+from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
+
+
+def test_old_snapshots_are_removed_but_never_the_newest_nor_the_last_proven(tmp_path: Path) -> None:
+    kept = [write(tmp_path, 9 * DAY, proven=False), write(tmp_path, 3 * DAY)]
+    kept.append(write(tmp_path, 0, cluster="other", cluster_id="c2"))
+    old = [write(tmp_path, 2 * DAY), write(tmp_path, 1 * DAY, proven=False)]
+    assert prune(str(tmp_path), kept[0], DAY, 20 * DAY) == [one.path for one in old]
+    assert [one.path for one in snapshots(str(tmp_path))] == [one.path for one in kept]
+
+
+def test_a_clock_that_is_far_ahead_removes_no_more_than_usual(tmp_path: Path) -> None:
+    taken = [write(tmp_path, day * DAY) for day in range(9)]
+    assert prune(str(tmp_path), taken[-1], 7 * DAY, 9000 * DAY, 7) == [
+        snapshot.path for snapshot in reversed(taken[:2])
+    ]
+
+
+def test_with_a_clock_that_is_far_ahead_a_snapshot_only_replaces_the_oldest(tmp_path: Path) -> None:
+    """Without a timer, nothing else shows how many there should be."""
+    taken = [write(tmp_path, day * DAY) for day in range(9)]
+    for day in range(9000, 9008):
+        newest = write(tmp_path, day * DAY)
+        assert prune(str(tmp_path), newest, 7 * DAY, day * DAY) == [taken.pop(0).path]
+    newest = write(tmp_path, 9008 * DAY)
+    assert len(prune(str(tmp_path), newest, 7 * DAY, 9008 * DAY)) == 2, "the clock is right after all"
+
+
+def test_snapshots_that_are_always_far_apart_are_removed_in_time(tmp_path: Path) -> None:
+    """Otherwise a shorter time to keep them would not free any space."""
+    taken = [write(tmp_path, day * DAY) for day in range(0, 30, 3)]
+    assert prune(str(tmp_path), taken[-1], 2 * DAY, 27 * DAY) == [snapshot.path for snapshot in taken[-2::-1]]
+
+
+def test_snapshots_from_before_a_cluster_was_renamed(tmp_path: Path) -> None:
+    """They are as old, and then go, too. A copy of the cluster with the same IDs still takes some."""
+    former = [write(tmp_path, day * DAY, cluster="former") for day in (2, 1)]
+    old = write(tmp_path, 18.8 * DAY)
+    kept = [write(tmp_path, 20 * DAY), write(tmp_path, 19.5 * DAY, cluster="copy"), write(tmp_path, 19.4 * DAY)]
+    kept.append(write(tmp_path, 0, cluster="copy"))
+    assert prune(str(tmp_path), kept[0], 19 * DAY, 20 * DAY) == []
+    assert prune(str(tmp_path), kept[0], DAY, 20 * DAY) == [snapshot.path for snapshot in (old, *former)]
+    assert [snapshot.path for snapshot in snapshots(str(tmp_path))] == [snapshot.path for snapshot in kept]
+
+
+def test_a_file_without_its_description_does_not_count(tmp_path: Path) -> None:
+    snapshot = write(tmp_path, 1)
+    with open(snapshot.path, "ab") as stream:
+        stream.write(b"x")
+    assert not snapshots(str(tmp_path)), "its size has changed"
+    assert not snapshots(str(tmp_path / "nowhere"))
+
+
+def test_what_the_first_release_has_stored_is_read(tmp_path: Path) -> None:
+    description = {
+        "path": "/var/backups/etcd/etcd-20261217T160000Z-etcd1.db",
+        "cluster": "etcd",
+        "cluster_id": "cdf818194e3a8c32",
+        "member": "etcd1",
+        "version": "3.6.16",
+        "revision": 53201,
+        "time": 1797523200.0,
+        "size": 4,
+        "hash": 2816474862,
+        "proven": True,
+        "problem": "",
+    }
+    (tmp_path / "etcd.db").write_bytes(b"data")
+    (tmp_path / "etcd.db.json").write_text(json.dumps(description))
+    (snapshot,) = snapshots(str(tmp_path), "etcd")
+    stored = {name: value for name, value in dataclasses.asdict(snapshot).items() if name in description}
+    assert stored == {**description, "path": str(tmp_path / "etcd.db")}
+
+
+def test_clusters_of_the_same_name_in_one_directory_remove_only_their_own(tmp_path: Path) -> None:
+    """A cluster knows its snapshots from before a restore, which gave it another ID."""
+    events = [write(tmp_path, day * DAY + 5, cluster_id="e1") for day in (7, 8)]
+    former = [write(tmp_path, day * DAY) for day in (7, 8)]
+    write(tmp_path, 9 * DAY, cluster_id="c2", former_ids=("c1",))
+    newest = write(tmp_path, 9.5 * DAY, cluster_id="c2")
+    assert prune(str(tmp_path), newest, DAY, 10 * DAY) == [snapshot.path for snapshot in reversed(former)]
+    assert {snapshot.path for snapshot in events} <= {snapshot.path for snapshot in snapshots(str(tmp_path))}
+
+
+@pytest.mark.parametrize("of_moment", [False, True])
+def test_clusters_of_the_same_name_never_replace_each_others_snapshots(tmp_path: Path, of_moment: bool) -> None:
+    """Their timers fire at the same time, and the logs of both have the same moments."""
+    taken = tmp_path / "taken"
+    taken.mkdir()
+    for cluster_id in ("c1", "c2", "c1"):
+        ids = {"cluster_id": "", "former_ids": [cluster_id]} if of_moment else {"cluster_id": cluster_id}
+        assert keep_snapshot(write(taken, 5, **ids), str(tmp_path)) in snapshots(str(tmp_path))
+    assert sorted(each.ids for each in snapshots(str(tmp_path))) == [("c1",), ("c2",)]
+
+
+@pytest.mark.parametrize("damage", [lambda data: data[:-1], lambda data: data + b"x", lambda data: b"X" + data[1:]])
+def test_damage_is_found(tmp_path: Path, damage: t.Callable[[bytes], bytes]) -> None:
+    snapshot = write(tmp_path, 1)
+    verify(snapshot.path)
+    Path(snapshot.path).write_bytes(damage(Path(snapshot.path).read_bytes()))
+    with pytest.raises(SnapshotError, match="is damaged"):
+        verify(snapshot.path)
+
+
+def test_an_empty_file_is_damaged(tmp_path: Path) -> None:
+    (tmp_path / "x").touch()
+    with pytest.raises(SnapshotError, match="is damaged"):
+        verify(str(tmp_path / "x"))
+
+
+def test_only_leftovers_of_killed_runs_are_removed(tmp_path: Path) -> None:
+    """A snapshot may have been copied there without its description."""
+    kept = tmp_path / "etcd-20261201T000000Z-etcd2.db"
+    kept.touch()
+    (tmp_path / ".partial-x").mkdir()
+    with locked(str(tmp_path)):
+        (tmp_path / LOCK).unlink()
+    assert list(tmp_path.iterdir()) == [kept]
+
+
+def test_clusters_with_similar_names_have_files_of_their_own() -> None:
+    names = ["B\u00fcro", "B\u00e4ro", "\u0410", "\u0411", "a/b", "a b", "a_b", "..", ".", "/"]
+    plain = [plain_name(name) for name in names]
+    assert len(set(plain)) == len(names)
+    assert all(re.match(r"[A-Za-z0-9_][A-Za-z0-9._]*\Z", name) for name in plain)
+    assert [plain_name(name) for name in ("etcd", "my-cluster", "n1.example.com")] == [
+        "etcd",
+        "my_cluster",
+        "n1.example.com",
+    ]
+
+
+def test_the_newest_proven_state_stays_if_a_clock_was_ahead(tmp_path: Path) -> None:
+    write(tmp_path, 900 * DAY, revision=2)
+    furthest = write(tmp_path, 3 * DAY, revision=9)
+    taken = write(tmp_path, 20 * DAY, revision=10, proven=False)
+    assert furthest.path not in prune(str(tmp_path), taken, DAY, 20 * DAY)

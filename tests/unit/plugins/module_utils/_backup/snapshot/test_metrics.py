@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import scheduled
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import (
+    remove_metrics,
+    write_gauges,
+    write_metrics,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import main
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
+    make_authority,
+    not_after,
+    to_pem,
+)
+from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakePrograms, write
+
+
+def test_metrics_are_written_where_node_exporter_reads_them(tmp_path: Path) -> None:
+    snapshot = write(tmp_path, 5)
+    config = {"cluster": "etcd", "service": "etcd", "every": 60}
+    write_metrics({**config, "metrics": str(tmp_path / "nowhere")}, snapshot)
+    write_metrics({**config, "metrics": str(tmp_path)}, snapshot)
+    (file,) = tmp_path.glob("*.prom")
+    assert (
+        'etcd_backup_last_success_timestamp_seconds{cluster="etcd",service="etcd",cluster_id="c1"} 5\n'
+        in file.read_text()
+    )
+
+
+def test_node_exporter_finds_the_metrics_of_a_cluster_once(tmp_path: Path) -> None:
+    """Also after a member got another name, and after version 1.0.0, which named and escaped them in another way."""
+    (tmp_path / "etcd_backup_B_ro_n0.prom").write_text('etcd_backup_revision{cluster="B\\u00fcro"} 5\n')
+    (tmp_path / "etcd_backup_B_ro_n1.prom").write_text('etcd_backup_revision{cluster="B\u00e4ro"} 5\n')
+    config = {"cluster": "B\u00fcro", "service": "etcd", "metrics": str(tmp_path), "every": 60}
+    for member in ("n1", "n2"):
+        write_metrics(config, write(tmp_path, 5, cluster="B\u00fcro", member=member))
+    texts = [path.read_text() for path in sorted(tmp_path.glob("*.prom"))]
+    assert len(texts) == 2
+    assert sum('revision{cluster="B\u00fcro",service="etcd",cluster_id="c1"} 7\n' in text for text in texts) == 1
+
+
+def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Path) -> None:
+    """node_exporter reports nothing of the directory if two have the same labels."""
+    config = {"cluster": "etcd", "metrics": str(tmp_path), "every": 60}
+    for service, cluster_id in (("etcd", "c1"), ("etcd-events", "c2"), ("etcd", "c1")):
+        write_metrics({**config, "service": service}, write(tmp_path, 5, cluster_id=cluster_id))
+        write_gauges({**config, "service": service}, "certificate", {"expiration_timestamp_seconds": 5})
+    series = [line for path in tmp_path.glob("*.prom") for line in path.read_text().splitlines() if line[0] != "#"]
+    assert len(series) == len({line.partition(" ")[0] for line in series}) == 10
+    remove_metrics({**config, "service": "etcd"}, "backup", "certificate")
+    assert [path.name for path in sorted(tmp_path.glob("*.prom"))] == [
+        "etcd_backup_etcd-events.prom",
+        "etcd_certificate_etcd-events.prom",
+    ]
+
+
+def test_a_restored_cluster_has_no_metrics_of_its_former_id(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """They would grow old, and an alert would fire until this member takes a snapshot."""
+    monkeypatch.setattr(Cluster, "is_next", lambda *_arguments: False)
+    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path), "every": 60, "offset": 0}
+    for cluster_id, files in (("ff", 1), ("f0", 0)):  # that of FakePrograms is ff
+        write_metrics(config, write(tmp_path, 5, cluster_id=cluster_id))
+        assert scheduled.take_turn(config, FakePrograms(1, {})) is None
+        assert len(list(tmp_path.glob("*.prom"))) == files
+
+
+def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """On every member, also on those that do not take this snapshot. From 2050 on, certificates have another format."""
+    pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+    authorities = [
+        make_authority("etcd", dt.datetime(year, 1, 2, 3, 4, 5, tzinfo=dt.timezone.utc)) for year in (2026, 2040)
+    ]
+    ends = [not_after(authority.certificate).timestamp() for authority in authorities]
+    config = {"cluster": "a", "metrics": str(tmp_path), "offset": 0, "every": 3600}
+    (tmp_path / "backup.json").write_text(json.dumps(config))
+    monkeypatch.setattr(scheduled, "scheduled_programs", lambda *_arguments: FakePrograms(1, {}))
+    monkeypatch.setattr(Cluster, "is_next", lambda *_arguments: False)
+    tls = tmp_path / "tls"
+    tls.mkdir()
+
+    def metrics() -> list[str]:
+        main(str(tmp_path / "backup.json"))
+        return [path.read_text().splitlines()[-1] for path in tmp_path.glob("*.prom")]
+
+    assert metrics() == []
+    (tls / "peer.crt").write_text(f"# peer\n{to_pem(authorities[1].certificate)}")
+    assert metrics() == [f'etcd_certificate_expiration_timestamp_seconds{{cluster="a"}} {ends[1]:.0f}']
+    (tls / "server.crt").write_text("".join(to_pem(authority.certificate) for authority in authorities))
+    assert metrics() == [f'etcd_certificate_expiration_timestamp_seconds{{cluster="a"}} {ends[0]:.0f}']
+    for name in ("server.crt", "peer.crt"):
+        (tls / name).write_text("-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n")
+    assert metrics() == []
+
+
+def test_a_power_cut_leaves_the_old_metrics_or_the_new(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path)}
+    write_gauges(config, "backup", {"revision": 1})
+    events: list[object] = []
+    monkeypatch.setattr(os, "fsync", lambda descriptor: events.append(os.fstat(descriptor).st_size > 0))
+    monkeypatch.setattr(os, "replace", lambda _new, name, **_directories: events.append((tmp_path / name).exists()))
+    write_gauges(config, "backup", {"revision": 2})
+    assert events == [True, True], "the content is synced, and then replaces a file that still exists"

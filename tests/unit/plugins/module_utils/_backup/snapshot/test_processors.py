@@ -1,0 +1,23 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import ProcessorTimes, processor_times
+
+
+def test_the_times_of_all_threads(tmp_path: Path) -> None:
+    for thread, text in {"7": "1500000000 250000000 9\n", "8": "500000000 1000000000 4\n"}.items():
+        (tmp_path / "proc/7/task" / thread).mkdir(parents=True)
+        (tmp_path / "proc/7/task" / thread / "schedstat").write_text(text)
+    (tmp_path / "proc/7/task/9").mkdir()  # it has just ended
+    assert processor_times(7, str(tmp_path)) == ProcessorTimes(2.0, 1.25)
+    assert processor_times(8, str(tmp_path)) == ProcessorTimes(0.0, 0.0)
+
+
+def test_the_time_between_two_readings() -> None:
+    assert ProcessorTimes(2.0, 1.25).since(ProcessorTimes(0.5, 1.0)) == ProcessorTimes(1.5, 0.25)
+    assert ProcessorTimes(2.0, 1.25).since(ProcessorTimes(2.5, 1.5)) == ProcessorTimes(0.0, 0.0)

@@ -1,0 +1,239 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Members with a share for their backups, which may not be mounted."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import time
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import foresee, storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import Stored, note_of, stored
+
+FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
+
+
+class Etcd:
+    """The keys of a cluster, for its members' etcdctl."""
+
+    def __init__(self) -> None:
+        self.keys: dict[str, str] = {}
+        self.answers = True
+
+    def ask(self, command: str, key: str, value: str, *_options: str) -> t.Any:
+        if not self.answers:
+            raise SnapshotError("etcdctl failed")
+        if command == "put":
+            self.keys[key] = value
+            return {}
+        assert (command, key) == ("get", "--prefix")
+        found = [pair for pair in self.keys.items() if pair[0].startswith(value)]
+        return {
+            "kvs": [
+                {
+                    "key": base64.b64encode(name.encode()),
+                    "value": base64.b64encode(content.encode(errors="surrogateescape")),
+                }
+                for name, content in found
+            ]
+        }
+
+
+class Place:
+    """``id`` is that of the repository which a host sees at a place, empty if there is none."""
+
+    def __init__(self, place: str, identity: str = "") -> None:
+        self.place, self.id = place, identity
+
+    def identify(self) -> str:
+        if not self.id:
+            raise RepositoryMissing("no such file or directory.")
+        return self.id
+
+    def create(self) -> str:
+        self.id = hashlib.sha256(self.place.encode()).hexdigest()
+        return self.id
+
+
+class Member:
+    """``store`` returns whether it succeeds."""
+
+    def __init__(self, etcd: Etcd, directory: Path) -> None:
+        self.etcd, self.directory = etcd, directory
+        self.note = note_of(str(directory), "etcd", "/etc/etcd")
+        directory.mkdir()
+
+    def store(self, place: Place, *, new: bool = False) -> bool:
+        programs, repository = t.cast("Programs", self.etcd), t.cast("Restic", place)
+        metrics = {"cluster": "etcd", "metrics": str(self.directory)}
+        try:
+            with storing(repository, programs, self.note, metrics=metrics, new=new):
+                return True
+        except SnapshotError:
+            return False
+
+    @property
+    def noted(self) -> Stored:
+        return stored(self.note)
+
+    @property
+    def metrics(self) -> str:
+        return "".join(path.read_text() for path in self.directory.glob("etcd_repository_*.prom"))
+
+
+@pytest.fixture
+def members(tmp_path: Path) -> list[Member]:
+    etcd = Etcd()
+    return [Member(etcd, tmp_path / name) for name in ("first", "second")]
+
+
+def test_only_the_first_backup_creates_a_repository(members: list[Member]) -> None:
+    first, second = members
+    share = Place("/mnt/nas")
+    assert first.store(share)
+    assert second.store(share)
+    for member in (first, Member(first.etcd, first.directory / "new machine")):
+        unmounted = Place("/mnt/nas")
+        assert not member.store(unmounted)
+        assert not unmounted.id
+        assert "not found at /mnt/nas: no such file or directory. Mount or restore" in member.noted.problem
+    assert first.store(share)
+    assert not first.noted.problem
+
+
+def test_another_repository_is_not_the_clusters(members: list[Member]) -> None:
+    """Such as one that was made below the mount point."""
+    assert members[0].store(Place("/mnt/nas", FIRST_ID))
+    assert not members[1].store(Place("/mnt/nas", SECOND_ID))
+    assert "another restic repository" in members[1].noted.problem
+    assert "restic init" not in members[1].noted.problem, "it fails where there is a repository"
+    members[0].etcd.keys.clear()
+    assert members[1].store(Place("/mnt/nas", SECOND_ID)), "on purpose"
+
+
+@pytest.mark.parametrize("value", ["\udcff", "", "\x1b[2J", SECOND_ID])
+def test_values_of_clients_do_not_stop_backups(members: list[Member], value: str) -> None:
+    member, share = members[0], Place("/mnt/nas", FIRST_ID)
+    assert member.store(share)
+    (key,) = member.etcd.keys
+    member.etcd.keys.update({key: value, f"{key}/other": value})
+    assert member.store(share)
+
+
+def test_keys_of_clients_do_not_stop_the_first_backup(members: list[Member]) -> None:
+    members[0].etcd.keys["/quorum.etcd/repositories/note"] = "text"
+    assert members[0].store(Place("/mnt/nas"))
+
+
+def test_a_mistyped_place_is_not_a_new_one(members: list[Member]) -> None:
+    first, second = members
+    assert first.store(Place("s3:https://store/etcd"))
+    assert not first.store(Place("s3:https://stroe/etcd"))
+    assert first.store(Place("s3:https://new/etcd", "copied"))
+    assert second.store(Place("/disk/of/second", "made by restic init")), "each host may have a repository of its own"
+
+
+@pytest.mark.parametrize(
+    ("directory", "cluster", "instance"),
+    [
+        pytest.param("replaced", "etcd", "/etc/etcd", id="a new or replaced member, or another etcd_backup_dir"),
+        pytest.param("first", "production", "/etc/etcd", id="another etcd_cluster_name"),
+        pytest.param("first", "etcd", "/etc/etcd-prod", id="another etcd_service"),
+    ],
+)
+def test_no_host_creates_a_repository_while_the_cluster_has_one_elsewhere(
+    members: list[Member], directory: str, cluster: str, instance: str
+) -> None:
+    """The note of this host is in another file, or on another machine. After two minutes, the mistyped place would be
+    as good as the right one.
+    """
+    first = members[0]
+    right = Place("sftp:store:/backup/etcd-prod")
+    assert first.store(right)
+    other = Member(first.etcd, first.directory.parent / "replaced")
+    other.note = note_of(str(first.directory.parent / directory), cluster, instance)
+    mistyped = Place("sftp:store:/backup/etcd-prd")
+    assert not other.store(mistyped)
+    assert not mistyped.id
+    assert f"the cluster has one at another place ({right.id[:8]})" in other.noted.problem
+    assert other.store(right)
+
+
+def test_a_cluster_that_does_not_answer_may_have_a_repository(members: list[Member]) -> None:
+    members[0].etcd.answers = False
+    nothing = Place("/mnt/nas")
+    assert not members[0].store(nothing)
+    assert not nothing.id
+    assert "not known whether the cluster has one" in members[0].noted.problem
+    assert members[0].store(Place("/mnt/nas", FIRST_ID))
+
+
+def test_a_run_says_what_backups_will_fail_with(
+    members: list[Member], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A wrong password, and another place without a repository. Both were only seen at the next backup."""
+    member, place = members[0], tmp_path / "restic"
+    monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
+    config = {**dict.fromkeys(("directory", "metrics"), str(member.directory)), "cluster": "etcd", "config_dir": "etcd"}
+
+    def problem(answer: str, *, check_mode: bool = False) -> str:
+        place.write_text(f"#!/bin/sh\necho $1 >>{tmp_path}/calls\n{answer}\n")
+        place.chmod(0o755)
+        environment = {"RESTIC_REPOSITORY": "/srv/etcd"}
+        return foresee(config, environment, t.cast("Programs", member.etcd), check_mode=check_mode)
+
+    missing = "echo 'Fatal: no config file' >&2; exit 10"
+    assert problem(missing) == "", "the first backup creates it"
+    assert problem("echo 'Fatal: config or key 5f is damaged' >&2; exit 1") == "", "other members are creating it"
+    assert "wrong password" in problem("echo 'Fatal: wrong password or no key found' >&2; exit 12")
+    noted = stored(note_of(config["directory"], "etcd", "etcd"))
+    assert (noted.time, "wrong password" in noted.problem) == (0, True), "the status has it, too"
+    assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
+    opened = 'echo \'{"id": "a"}\''
+    read_only = f"[ \"$3\" = --no-lock ] || {{ echo 'Fatal: Access Denied' >&2; exit 1; }}; {opened}"
+    assert "cannot be written to: Access Denied" in problem(read_only)
+    assert problem(read_only, check_mode=True) == "", "check mode writes no lock"
+    assert problem(read_only.replace("Access Denied", "repository is already locked")) == ""
+    assert problem(opened) == ""
+    assert stored(note_of(config["directory"], "etcd", "etcd")) == Stored()
+    assert member.store(Place("/former", FIRST_ID))
+    assert "the cluster has one at another place" in problem(missing, check_mode=True)
+    assert not stored(note_of(config["directory"], "etcd", "etcd")).problem
+    assert set((tmp_path / "calls").read_text().split()) == {"cat"}, "nothing was created"
+
+
+def test_a_new_repository_on_purpose(members: list[Member]) -> None:
+    emptied = Place("/mnt/nas", FIRST_ID)
+    assert all(member.store(emptied) for member in members)
+    emptied.id = ""
+    assert not members[0].store(emptied)
+    assert members[0].store(emptied, new=True)
+    assert all(member.store(emptied) for member in members)
+
+
+def test_when_the_last_copy_was_made(members: list[Member]) -> None:
+    (member, _other), share = members, Place("/mnt/nas", FIRST_ID)
+    assert member.noted == Stored()
+    assert member.store(share)
+    moment = member.noted.time
+    assert time.time() - 60 < moment <= time.time()
+    assert f'etcd_repository_stored_timestamp_seconds{{cluster="etcd"}} {moment:.0f}\n' in member.metrics
+    assert 'etcd_repository_failed{cluster="etcd"} 0\n' in member.metrics
+    share.id = SECOND_ID
+    assert not member.store(share)
+    assert member.noted.time == moment
+    assert 'etcd_repository_failed{cluster="etcd"} 1\n' in member.metrics
+    config = dict.fromkeys(("directory", "metrics"), str(member.directory))
+    config.update(cluster="etcd", config_dir="/etc/etcd")
+    assert not foresee(config, {}, t.cast("Programs", member.etcd), check_mode=False)
+    assert (member.noted, member.metrics) == (Stored(moment), "")

@@ -1,0 +1,216 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+import shutil
+import time
+import types
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import stamp_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
+
+OWN = Identity(("c1",))
+
+
+def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    listed = [
+        {
+            "id": one,
+            "time": moment,
+            "tags": ["cluster=c1"],
+            "paths": [f"/b/etcd-{stamp}-{one}.db", f"/b/etcd-{stamp}-{one}.db.json"],
+        }
+        for one, moment, stamp in (
+            ("london", "2026-12-20T19:16:07.98Z", "20261220T191607Z"),
+            ("frankfurt", "2026-12-20T20:16:04.05+01:00", "20261220T191604Z"),
+        )
+    ]
+    (tmp_path / "listed").write_text(json.dumps(listed))
+    write(tmp_path, 5)
+    program = tmp_path / "restic"
+    stats = """stats) echo '[0:00] 100.00%  2 / 2 index files loaded'; echo '{"total_size": 4194304}';;"""  # as 0.19.0
+    program.write_text(
+        f'#!/bin/sh\ncd {tmp_path}\necho "$@" >>calls\ncase $1 in snapshots) cat listed;; {stats} esac\n'
+    )
+    program.chmod(0o755)
+    assert OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)).time == 5
+    assert "restore london " in (tmp_path / "calls").read_text()
+    (tmp_path / "calls").unlink()
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 20))
+    with pytest.raises(Refused, match="has 6 MiB free, and a restore from the restic repository needs 8 MiB"):
+        OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
+    assert "restore" not in (tmp_path / "calls").read_text(), "a member has the same disk"
+
+    def free() -> None:
+        monkeypatch.undo()
+        OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
+
+    tried(
+        "module_utils/_machine/files.py",
+        "Free space there.",
+        lambda: OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)),
+        free,
+    )
+
+
+@pytest.mark.parametrize(("days", "forgotten"), [((9000, 8, 7, 6), "6"), ((20, 18, 15, 12.5, 5), "12.5 5")])
+def test_a_clock_that_is_far_ahead_empties_no_restic_repository(
+    tmp_path: Path, days: t.Sequence[float], forgotten: str
+) -> None:
+    stamps = {str(day): time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(day * DAY)) for day in days}
+    listed = [{"id": day, "tags": ["cluster=c1"], "paths": [f"/b/etcd-{stamp}-n1.db"]} for day, stamp in stamps.items()]
+    (tmp_path / "listed").write_text(json.dumps(listed))
+    program = tmp_path / "restic"
+    program.write_text(f'#!/bin/sh\ncd {tmp_path}\necho "$@" >>calls\n[ "$1" != snapshots ] || cat listed\n')
+    program.chmod(0o755)
+    Restic("etcd", {}, str(program)).store(write(tmp_path, days[0] * DAY), 7 * DAY)
+    assert f"forget {forgotten}\n" in (tmp_path / "calls").read_text()
+
+
+def test_a_repository_that_only_grows_is_a_good_one(tmp_path: Path) -> None:
+    """Intruders cannot delete backups there. Somebody else removes the old ones, and is not locked out each hour."""
+    program, day = tmp_path / "restic", 20
+    program.write_text(
+        f'#!/bin/sh\ncd {tmp_path}\necho "$1" >>calls\n'
+        "case $1 in snapshots) cat listed;; forget) echo 'Fatal: blob not removed: 403' >&2; exit 1; esac\n"
+    )
+    program.chmod(0o755)
+    moments = [day * DAY + 3600 * hour for hour in (0, 1)]
+    outcomes = []
+    for newest in range(2):
+        taken = [5 * DAY, (day - 1) * DAY, *moments[: newest + 1]]
+        listed = [
+            {"id": str(moment), "tags": ["cluster=c1"], "paths": [f"/b/etcd-{stamp_of(moment)}-n1.db"]}
+            for moment in taken
+        ]
+        (tmp_path / "listed").write_text(json.dumps(listed))
+        outcomes.append(Restic("etcd", {}, str(program)).store(write(tmp_path, moments[newest]), 7 * DAY))
+    assert "Old snapshots stay in the repository: restic forget failed: blob not removed" in str(outcomes[0])
+    assert outcomes[1] is None
+    assert (tmp_path / "calls").read_text().split().count("forget") == 1, "it locks out other clusters"
+
+
+def test_the_log_does_not_wait_until_a_large_snapshot_is_stored(tmp_path: Path) -> None:
+    program = tmp_path / "restic"
+    program.write_text("#!/bin/sh\n[ $1 = backup ] || { echo 'Fatal: repository is already locked' >&2; exit 11; }\n")
+    program.chmod(0o755)
+    began = time.monotonic()
+    Restic("etcd", {}, str(program)).forget_logs(["1c0ffee"])
+    assert time.monotonic() < began + 60, "other calls wait for ten minutes"
+
+
+def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
+    program = tmp_path / "restic"
+    program.write_text("#!/bin/sh\necho 'Fatal: http://u:sesame@h/: no /srv/etcd: key etcd' >&2\nexit 1\n")
+    program.chmod(0o755)
+    secrets = {"RESTIC_REPOSITORY": "rest:http://u:sesame@h/", "RESTIC_PASSWORD": "etcd", "RESTIC_PASSWORD_FILE": "key"}
+    with pytest.raises(SnapshotError, match=r"restic snapshots failed: http://u:\*{3}@h/: no /srv/etcd: key \*{3}\."):
+        OwnBackups(OWN, "etcd", secrets, str(program)).fetch(str(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("version", "code", "reason", "is_missing"),
+    [
+        ("0.14.0", 1, "stat /srv/etcd/config: no such file or directory", True),
+        ("0.14.0", 1, "Lstat: file does not exist", True),
+        ("0.14.0", 1, "<config/> does not exist", True),
+        ("0.14.0", 1, "Stat: The specified key does not exist", True),
+        ("0.14.0", 1, "Stat: The specified bucket does not exist", True),
+        ("0.14.0", 1, "Stat: The Access Key Id you provided does not exist in our records", False),
+        ("0.14.0", 1, "Stat: Access Denied", False),
+        ("0.14.0", 1, "dial tcp 127.0.0.1:8404: connect: connection refused", False),
+        ("0.14.0", 1, "x509: certificate signed by unknown authority", False),
+        ("0.17.3", 1, "key has expired", False),
+        ("0.17.3", 10, "repository does not exist", True),
+    ],
+)
+def test_a_repository_that_cannot_be_opened_is_not_missing(
+    tmp_path: Path, version: str, code: int, reason: str, is_missing: bool
+) -> None:
+    """restic asks whether there is a repository after any error."""
+    program = tmp_path / "restic"
+    question = f"Fatal: unable to open config file: {reason}\nIs there a repository at the following location?"
+    program.write_text(
+        f"#!/bin/sh\n[ $1 != version ] || {{ echo restic {version} compiled with go; exit; }}\n"
+        f"echo '{question}' >&2\nexit {code}\n"
+    )
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match=reason) as caught:
+        Restic("etcd", {}, str(program)).identify()
+    assert isinstance(caught.value, RepositoryMissing) == is_missing
+
+
+def test_the_answer_of_the_back_end_is_part_of_the_reason(tmp_path: Path) -> None:
+    """restic 0.14 ends with a stack trace and the step that failed."""
+    (tmp_path / "said").write_text(
+        "Save(<lock/15>) returned error, retrying after 15.39s: client.PutObject: Access Denied for sesame.\n"
+        "restic/internal/backend/s3.(*Backend).Save\n\trestic/internal/backend/s3/s3.go:307\n"
+        "unable to create lock in backend\n"
+    )
+    program = tmp_path / "restic"
+    program.write_text(f"#!/bin/sh\ncat {tmp_path}/said >&2\nexit 1\n")
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match=r"lock in backend: client.PutObject: Access Denied for \*{3}\.$"):
+        Restic("etcd", {"AWS_SECRET_ACCESS_KEY": "sesame"}, str(program)).store(write(tmp_path, 5), 0)
+
+
+def test_a_repository_is_looked_at_once_nobody_else_can_be_creating_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Busy machines take long to create one, and the last one to do so decides which it is."""
+    program, config = tmp_path / "restic", tmp_path / "config"
+    program.write_text(
+        f'#!/bin/sh\ncase $1 in init) sleep 0.2; echo 1 >{config};; *) echo "{{\\"id\\": $(cat {config})}}";; esac\n'
+    )
+    program.chmod(0o755)
+
+    def sleep(seconds: float) -> None:
+        if seconds >= 0.5:
+            config.write_text("2")  # another one, which had begun at the same time
+
+    monkeypatch.setattr(Restic, "_SETTLED", 0.0)
+    monkeypatch.setattr(time, "sleep", sleep)
+    assert Restic("etcd", {}, str(program)).create() == "2"
+
+
+@pytest.mark.long
+def test_a_call_has_no_limit_while_something_moves(tmp_path: Path) -> None:
+    program = tmp_path / "restic"
+    program.write_text("#!/bin/sh\nfor n in 1 2 3 4 5 6 7 8; do cat $0.moved >&2; sleep 0.4; done\nexit 1\n")
+    (tmp_path / "restic.moved").write_text("moved " * 20000)
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match="moved"):
+        OwnBackups(OWN, "etcd", {}, str(program), silence=2).fetch(str(tmp_path))
+    said = "Stat(<config/>) returned error, retrying after 1.4s: stat /srv/etcd/config: not a directory"
+    program.write_text(f"#!/bin/sh\necho '{said}' >&2\nexec sleep 60\n")
+    with pytest.raises(SnapshotError, match="/srv/etcd has not answered for 1 s: stat /srv/etcd/config: not a dir"):
+        OwnBackups(OWN, "etcd", {"RESTIC_REPOSITORY": "/srv/etcd"}, str(program), silence=1).fetch(str(tmp_path))
+    program.write_text("#!/bin/sh\nexec sleep 60\n")
+    with pytest.raises(SnapshotError, match="/srv/etcd has not answered for 0 s"):
+        OwnBackups(OWN, "etcd", {"RESTIC_REPOSITORY": "/srv/etcd"}, str(program), silence=0.1).fetch(str(tmp_path))
+
+
+def test_a_proxy_in_the_variables_replaces_that_of_the_login(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("https_proxy", "http://login:1")
+    program = tmp_path / "restic"
+    program.write_text('#!/bin/sh\necho "login: $https_proxy, variables: $HTTPS_PROXY" >&2\nexit 1\n')
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match="login: http://login:1, variables:"):
+        OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
+    with pytest.raises(SnapshotError, match="login: , variables: http://own:2"):
+        OwnBackups(OWN, "etcd", {"HTTPS_PROXY": "http://own:2"}, str(program)).fetch(str(tmp_path))

@@ -1,0 +1,127 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What is restored if a log cannot be read, and with which release.
+
+``tests/integration/test_moments.py`` restores moments of real clusters.
+"""
+
+from __future__ import annotations
+
+import tempfile
+import types
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time as _moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
+    able_to_read,
+    choose,
+    stored_moment,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Chain, Piece
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+class Repository:
+    """One with a snapshot, and a log that cannot be restored."""
+
+    def fetch(self, directory: str, _before: float | None) -> Snapshot:
+        path = Path(directory, "backups", "etcd.db")
+        path.parent.mkdir()
+        path.write_bytes(b"x")
+        return Snapshot(str(path), "etcd", "c", "n1", "3.6.16", 7, 5.0, 1, proven=True)
+
+    def fetch_logs(self, _directory: str, _ids: t.Sequence[str], _moment: float | None) -> t.Iterator[str]:
+        raise SnapshotError("restic restore failed: no space left on device.")
+
+
+def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_path: Path) -> None:
+    repository: t.Any = Repository()
+    file = tmp_path / "restore.db"
+    restored = stored_moment(Programs("/nowhere"), repository, "etcd", str(file))
+    assert (file.read_bytes(), restored.time) == (b"x", 5.0)
+    assert restored.problem == "without the log since then: restic restore failed: no space left on device."
+
+
+def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """That of a new cluster needs no snapshot. If nothing archives it any more, it may be days older."""
+    repository: t.Any = Repository()
+    made = Snapshot("", "etcd", "c", "n1", "3.6.16", 3, 2.0, 1)
+    monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
+    monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4))
+    monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
+    restored = stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
+    assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")
+
+
+def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
+    repository: t.Any = Repository()
+    with pytest.raises(SnapshotError, match=r"has no log from which .* no space left on device"):
+        stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
+
+
+def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Right after the first snapshot of the restored cluster, a repository has its log only until just before that."""
+    former = Chain("m1", "c1", (Piece("", 0, 10.0, 5, 0), Piece("", 1, 20.0, 9)))
+    present = Chain("m2", "c2", (Piece("", 0, 30.0, 5, 3), Piece("", 1, 40.0, 9)))
+
+    monkeypatch.setattr(_moment, "raft_index", lambda path: 12 if path == "at 50.0" else 6)
+
+    def chosen(*times: float) -> str | None:
+        taken = [Snapshot(f"at {moment}", "etcd", "c2", "n1", "3.6.16", 7, moment, 1) for moment in times]
+        replay = choose([former, present], taken, None)
+        return None if replay is None else replay.base.path
+
+    assert chosen(50.0) is None, "the snapshot itself is newer"
+    assert chosen(50.0, 35.0) == "at 35.0"
+
+
+def release(directory: Path, version: str) -> Path:
+    directory.mkdir(parents=True)
+    (directory / "etcd").write_text(f"#!/bin/sh\necho etcd Version: {version}\n")
+    (directory / "etcd").chmod(0o755)
+    return directory
+
+
+def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp_path: Path) -> None:
+    present = Programs(str(release(tmp_path / "3.6.16", "3.6.16")))
+    for readable in ("3.6.20", "3.5.35", ""):
+        assert able_to_read(present, readable) is present
+    with pytest.raises(Refused) as caught:
+        able_to_read(present, "3.7.3")
+    needs = caught.value.details["needs"]
+    assert needs == {"release": str(tmp_path / "3.7.3"), "version": "3.7.3"}
+
+    def install() -> None:
+        release(Path(needs["release"]), "3.7.3")
+        assert able_to_read(present, "3.7.3").directory == needs["release"]
+
+    tried("module_utils/_backup/point_in_time.py", "Install it.", lambda: able_to_read(present, "3.7.3"), install)
+
+
+@pytest.mark.parametrize(
+    ("image", "former"),
+    [
+        ("registry.example:5000/etcd:v3.6.16@sha256:" + 64 * "0", "registry.example:5000/etcd:v3.7.3"),
+        ("registry.example:5000/etcd:stable", "/opt/etcd/3.7.3"),
+        ("", "/opt/etcd/3.7.3"),
+    ],
+)
+def test_where_programs_are_not_in_a_directory_of_their_version(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, image: str, former: str
+) -> None:
+    """They are those of an image, or of a package."""
+    monkeypatch.setenv("PATH", str(tmp_path))
+    present = Programs(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
+    with pytest.raises(Refused, match=r"of etcd 3\.7\.3, which 3\.6\.16 cannot read") as caught:
+        able_to_read(present, "3.7.3")
+    assert caught.value.details["needs"]["release"] == former

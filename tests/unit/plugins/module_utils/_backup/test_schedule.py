@@ -1,0 +1,361 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import sys
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.repository_check import find_repository_problem
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule, report
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
+    DEFAULT_PYTHON,
+    VERSION,
+    stable_interpreter_path,
+)
+from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+UNIT = "# Managed by quorum.etcd\n"
+FILES = {"config": "c", "environment": "e", "service": UNIT, "timer": UNIT}
+
+
+class Killed(BaseException):
+    """As SIGKILL: nothing in the code under test may catch it."""
+
+
+class Systemd:
+    """Enables units by links, and is killed at one of its calls."""
+
+    def __init__(self, root: Path) -> None:
+        self._units = root / "etc/systemd/system"
+        for target in ("timers", "multi-user"):
+            (self._units / f"{target}.target.wants").mkdir(parents=True)
+        self.kill_at = 0
+        self.calls: list[str] = []
+        self.stopped: set[str] = set()
+        self.awaited: list[str] = []  # units with a job that all others are ordered after
+
+    def __call__(self, args: list[str], **_more: t.Any) -> tuple[int, str, str]:
+        if args[1] == "list-jobs":
+            return 0, "".join(f"1 {unit} start running\n" for unit in self.awaited), ""
+        if args[1] == "show":
+            return 0, f"After={' '.join(self.awaited)}\n", ""
+        starts = args[1] in ("start", "restart", "try-restart")
+        assert not (starts and self.awaited and "--no-block" not in args), "systemctl would never return"
+        if args[1] == "is-active":
+            return 0, "\n".join("inactive" if unit in self.stopped else "active" for unit in args[2:]), ""
+        if args[1] == "restart":
+            self.stopped -= {args[-1]}
+        self.calls.append(args[1])
+        if len(self.calls) == self.kill_at:
+            raise Killed
+        target = "timers" if args[-1].endswith(".timer") else "multi-user"
+        link = self._units / f"{target}.target.wants" / args[-1]
+        if args[1] == "enable" and not link.is_symlink():
+            link.symlink_to(f"../{args[-1]}")
+        if args[1] == "disable":
+            link.unlink(missing_ok=True)
+        return 0, "", ""
+
+
+@pytest.mark.parametrize("at", [1, 2, 3])
+@pytest.mark.parametrize("former", [False, True])
+def test_scheduling_that_was_killed_is_completed_by_the_next_run(tmp_path: Path, at: int, former: bool) -> None:
+    systemd = Systemd(tmp_path)
+    (tmp_path / "etcd").mkdir()
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
+    if former:
+        schedule.write({**FILES, "timer": f"{UNIT}former"}, check_mode=False)
+    systemd.calls.clear()
+    systemd.kill_at = at
+    with pytest.raises(Killed):
+        schedule.write(FILES, check_mode=False)
+    assert schedule.digest() == "", "the run plans to schedule it again"
+    systemd.kill_at = 0
+    systemd.calls.clear()
+    assert schedule.write(FILES, check_mode=False)
+    assert systemd.calls == ["daemon-reload", "restart", "enable"]
+    assert schedule.write(FILES, check_mode=False) == []
+
+
+def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path) -> None:
+    """Until the new units are started, the former ones find their programs, also if the run is killed in between."""
+    systemd, config_dir = Systemd(tmp_path), tmp_path / "etcd"
+    config_dir.mkdir()
+    former = [config_dir / name for name in ("backup.py", "backup_files.py", "log_archive.py")]
+    schedule = Schedule("etcd", str(config_dir), systemd, root=str(tmp_path), tool=host_tool(tmp_path / "releases"))
+    archived = {**FILES, "log_service": UNIT}
+    for kill_at in (1, 2, 3, 0):
+        for path in former:
+            path.touch()
+        assert schedule.digest() == ""
+        systemd.calls.clear()
+        systemd.kill_at = kill_at
+        if kill_at:
+            with pytest.raises(Killed):
+                schedule.write(archived, check_mode=False)
+            assert all(path.exists() for path in former), systemd.calls
+        else:
+            assert schedule.write(archived, check_mode=False)
+    assert sorted(os.listdir(config_dir)) == ["backup.env", "backup.json", "backup.pyz", "backup.sum", "python"]
+    assert schedule.digest()
+    assert schedule.write(archived, check_mode=False) == []
+    schedule.remove()
+    assert os.listdir(config_dir) == []
+
+
+def test_the_units_restart_with_another_host_tool(tmp_path: Path) -> None:
+    """The module server may have installed the tool earlier in the same run."""
+    systemd = Systemd(tmp_path)
+    former, present = (host_tool(tmp_path / "releases", change=change) for change in ("former", ""))
+    Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=former).write(FILES, check_mode=False)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
+    assert schedule.digest() == ""
+    present.install("etcd")
+    assert schedule.digest() == ""
+    assert schedule.write(FILES, check_mode=True)
+    assert schedule.write(FILES, check_mode=False)
+    assert schedule.digest()
+    assert (tmp_path / "backup.pyz").samefile(present.path)
+
+
+def test_an_older_collection_leaves_the_units_of_a_newer_tool_alone(tmp_path: Path) -> None:
+    systemd = Systemd(tmp_path)
+    newer, present = (host_tool(tmp_path / "releases", version) for version in (VERSION + 1, VERSION))
+    Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=newer).write(FILES, check_mode=False)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
+    assert schedule.digest()
+    assert schedule.write(FILES, check_mode=False) == []
+
+
+def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """And only with new ones: a run with nothing to do opens no repository."""
+    (tmp_path / "restic").write_text("#!/bin/sh\necho Fatal: wrong password for $RESTIC_REPOSITORY >&2; exit 12\n")
+    (tmp_path / "restic").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
+    config = {
+        **dict.fromkeys(("directory", "metrics", "config_dir"), str(tmp_path)),
+        "cluster": "etcd",
+        "service": "etcd",
+    }
+    files = {**FILES, "config": json.dumps(config), "environment": 'RESTIC_REPOSITORY="/srv/etcd"\n'}
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    for check_mode in (True, False):
+        assert "wrong password for /srv/etcd" in find_repository_problem(schedule, files, check_mode=check_mode)
+    schedule.write(files, check_mode=False)
+    assert find_repository_problem(schedule, files, check_mode=False) == ""
+
+
+def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:
+    """The host's python3 may be too old. One that has gone, as after an upgrade of the host, is replaced."""
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule.write(FILES, check_mode=False)
+    python = tmp_path / "python"
+    assert python.samefile(sys.executable)
+    python.unlink()
+    python.symlink_to("/usr/bin/python3.1")
+    assert schedule.digest() == ""
+    assert schedule.write(FILES, check_mode=False)
+    assert python.samefile(sys.executable)
+    assert schedule.digest()
+
+
+def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Ansible finds /usr/bin/python3.11 first, which the distribution's next release removes."""
+    default, version = tmp_path / "python3", tmp_path / "python3.11"
+    version.symlink_to(sys.executable)
+    monkeypatch.setattr("sys.executable", str(version))
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule.write(FILES, check_mode=False)  # as long as the default is another version
+    assert schedule.digest()
+    default.symlink_to(version)
+    monkeypatch.setattr(f"{stable_interpreter_path.__module__}.DEFAULT_PYTHON", str(default))
+    assert schedule.digest() == "", "the next run schedules it again"
+    assert schedule.write(FILES, check_mode=False)
+    assert os.readlink(tmp_path / "python") == str(default)
+    assert schedule.digest()
+
+
+def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
+    """It may have the library for gRPC."""
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/python").symlink_to(DEFAULT_PYTHON)
+    assert stable_interpreter_path(str(tmp_path / "bin/python")) == DEFAULT_PYTHON
+    (tmp_path / "pyvenv.cfg").touch()
+    assert stable_interpreter_path(str(tmp_path / "bin/python")) == str(tmp_path / "bin/python")
+
+
+def test_no_metrics_stay_behind(tmp_path: Path) -> None:
+    """They would say forever that the last backup is old."""
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    config = {"cluster": "a", "metrics": str(tmp_path), "every": 60}
+    schedule.write({**FILES, "config": json.dumps({**config, "service": "etcd"})}, check_mode=False)
+    for service in ("etcd", "other"):
+        write_metrics({**config, "service": service}, Snapshot("", "a", "", "n1", "", 7, 5, 3))
+    assert schedule.remove()
+    assert [path.name for path in tmp_path.glob("*.prom")] == ["etcd_backup_other.prom"]
+    assert not (tmp_path / "python").is_symlink()
+
+
+def test_a_renamed_cluster_has_no_metrics_under_its_former_name(tmp_path: Path) -> None:
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    for name, keep, files in (("a", 1, 0), ("a", 2, 1), ("b", 2, 0)):
+        config = {"cluster": name, "metrics": str(tmp_path), "keep": keep, "every": 60}
+        schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
+        assert len(list(tmp_path.glob("*.prom"))) == files
+        write_metrics(config, Snapshot("", name, "", "n1", "", 7, 5, 3))
+
+
+def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Path) -> None:
+    """Otherwise the alert for old backups would fire until the timer succeeds."""
+    snapshot, metrics = Snapshot("", "a", "", "n1", "", 7, 500, 3), tmp_path / "etcd_backup_etcd.prom"
+    report(snapshot, str(tmp_path))
+    config = {"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60}
+    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
+    report(dataclasses.replace(snapshot, cluster="b"), str(tmp_path))
+    assert not list(tmp_path.glob("*.prom"))
+    report(snapshot, str(tmp_path))
+    text = metrics.read_text()
+    assert 'etcd_backup_last_success_timestamp_seconds{cluster="a",service="etcd"} 500\n' in text
+    assert 'etcd_backup_interval_seconds{cluster="a",service="etcd"} 60\n' in text
+
+
+def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
+    """Many call theirs etcd-backup, too."""
+    systemd = Systemd(tmp_path)
+    units = tmp_path / "etc/systemd/system"
+    for kind in ("service", "timer"):
+        (units / f"etcd-backup.{kind}").write_text("theirs")
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
+    assert not schedule.exists
+    assert schedule.remove() == []
+    for check_mode in (True, False):
+        with pytest.raises(Refused, match=r"Another tool has written .*etcd-backup\.timer"):
+            schedule.write(FILES, check_mode=check_mode)
+    assert [path.read_text() for path in units.glob("etcd-backup.*")] == ["theirs"] * 2
+    assert systemd.calls == []
+
+    def move(path: Path) -> None:
+        for kind in ("service", "timer"):
+            (units / f"etcd-backup.{kind}").rename(path / f"their-backup.{kind}")
+        schedule.write(FILES, check_mode=False)
+
+    def rename_theirs() -> None:
+        move(units)
+        for kind in ("service", "timer"):
+            (units / f"etcd-backup.{kind}").write_text("theirs")
+
+    (tmp_path / "etcd").mkdir()
+    tried(
+        "module_utils/_backup/schedule.py",
+        "Disable its timer and remove these files, or rename them.",
+        lambda: schedule.write(FILES, check_mode=False),
+        rename_theirs,
+        lambda: move(tmp_path),
+    )
+
+
+def test_another_tool_has_replaced_the_timer(tmp_path: Path) -> None:
+    """The files of the former one are all that is removed."""
+    systemd = Systemd(tmp_path)
+    (tmp_path / "etcd").mkdir()
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
+    schedule.write(FILES, check_mode=False)
+    timer = tmp_path / "etc/systemd/system/etcd-backup.timer"
+    timer.write_text("theirs")
+    systemd.calls.clear()
+    with pytest.raises(Refused, match=r"Another tool has written .*etcd-backup\.timer\."):
+        schedule.write({**FILES, "config": "d"}, check_mode=False)
+    assert schedule.remove()
+    assert (timer.read_text(), systemd.calls) == ("theirs", ["daemon-reload"])
+    assert list((tmp_path / "etcd").iterdir()) == []
+    assert schedule.remove() == []
+
+
+def test_a_killed_removal_is_completed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), Systemd(tmp_path), root=str(tmp_path))
+    (tmp_path / "etcd").mkdir()
+    for removed_files in range(len(FILES) + 1):  # and the link to Python
+        schedule.write(FILES, check_mode=False)
+        with monkeypatch.context() as patch:
+            steps = iter([os.unlink] * removed_files)
+            patch.setattr(os, "unlink", lambda path, steps=steps: next(steps)(path))
+            with pytest.raises(StopIteration):
+                schedule.remove()
+        assert schedule.remove()
+        assert [path for path in tmp_path.rglob("*") if not path.is_dir()] == []
+
+
+def test_the_log_is_archived_as_long_as_that_is_desired(tmp_path: Path) -> None:
+    systemd = Systemd(tmp_path)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    config = json.dumps({"cluster": "a", "metrics": str(tmp_path)})
+    archived = {**FILES, "config": config, "log_service": UNIT}
+    assert schedule.write(archived, check_mode=False)
+    assert schedule.write(archived, check_mode=False) == []
+    with_log = schedule.digest()
+    write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "log_archive", {"interval_seconds": 60})
+    assert schedule.write({**FILES, "config": config}, check_mode=False)
+    assert schedule.write({**FILES, "config": config}, check_mode=False) == []
+    assert schedule.digest() not in ("", with_log)
+    assert not [path.name for path in tmp_path.rglob("*log*")]
+
+
+def test_a_unit_that_systemd_does_not_start(tmp_path: Path) -> None:
+    systemd, broken = Systemd(tmp_path), ["etcd-backup-log.service"]
+
+    def run(args: list[str], **_more: t.Any) -> tuple[int, str, str]:
+        return (1, "", "its start failed") if args[-1] in broken else systemd(args)
+
+    def mend() -> None:
+        broken.clear()
+        schedule.write(files, check_mode=False)
+
+    schedule = Schedule("etcd", str(tmp_path), run, root=str(tmp_path))
+    files = {**FILES, "log_service": UNIT}
+    tried(
+        "module_utils/_backup/schedule.py",
+        "Check `systemctl status 'etcd-backup*'`.",
+        lambda: schedule.write(files, check_mode=False),
+        mend,
+    )
+
+
+@pytest.mark.parametrize("unit", ["etcd-backup.timer", "etcd-backup-log.service"])
+def test_what_somebody_has_stopped_is_started(tmp_path: Path, unit: str) -> None:
+    systemd = Systemd(tmp_path)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    files = {**FILES, "log_service": UNIT}
+    schedule.write(files, check_mode=False)
+    systemd.stopped = {unit}
+    assert schedule.digest() == "", "the run plans to schedule it again"
+    assert schedule.write(files, check_mode=False)
+    assert not systemd.stopped
+    assert schedule.digest()
+
+
+def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Path) -> None:
+    systemd = Systemd(tmp_path)
+    systemd.awaited = ["time-sync.target"]
+    (tmp_path / "etcd").mkdir()
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
+    schedule.write({**FILES, "log_service": UNIT}, check_mode=False)
+    assert systemd.calls.count("restart") == 2
+    schedule.flush_log()
+    assert systemd.calls[-2:] == ["stop", "start"]

@@ -1,0 +1,224 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What can be restored from which pieces."""
+
+from __future__ import annotations
+
+import dataclasses
+import gzip
+import time
+import typing as t
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
+    Chain,
+    Content,
+    Piece,
+    chain_name,
+    chains,
+    directory_of,
+    index_at,
+    intact,
+    joined,
+    needed_after,
+    outdated,
+    reached_at,
+    read_content,
+    read_piece,
+    restorable,
+    revisions_at,
+    stamp_of,
+    write_piece,
+)
+
+CLUSTER = "B\u00fcro"
+CONTENT = Content(7, ("a.wal", 8, 16, 9), moments=((5.5, 3),), metadata="0a")
+
+
+def piece(number: int, last: int, raft: int | None = None) -> Piece:
+    """Pieces are written each 10 seconds."""
+    return Piece(f"p{number}", number, 10.0 * number, last, raft)
+
+
+def snapshot(moment: float, cluster_id: str = "c") -> Snapshot:
+    return Snapshot(f"s{moment}", "etcd", cluster_id, "n1", "3.6.16", 7, moment, 1)
+
+
+def chain(*pieces: Piece) -> Chain:
+    return Chain("m", "c", pieces)
+
+
+LOG = (piece(0, 90, 5), piece(1, 100), piece(2, 120, 110), piece(3, 130), piece(4, 130), piece(5, 190, 180))
+
+
+@pytest.mark.parametrize(
+    ("index", "first"),
+    [(50, 0), (109, 0), (110, 2), (130, 2), (180, 5), (500, 5)],
+)
+def test_etcd_reads_the_log_from_the_last_raft_snapshot(index: int, first: int) -> None:
+    assert needed_after(LOG, index) == LOG[first:]
+
+
+def test_without_its_beginning_a_log_is_of_use_from_the_next_raft_snapshot() -> None:
+    assert needed_after(LOG[1:], 109) == ()
+    assert needed_after(LOG[1:], 110) == LOG[2:]
+    assert needed_after(LOG[2:], 110) == (), "the entries after 110 may have been in the one before"
+
+
+def test_moments_are_restorable_from_the_first_snapshot_on() -> None:
+    assert restorable([chain(*LOG)], [snapshot(25.0), snapshot(12.0), snapshot(99.0)]) == ((12.0, 50.0),)
+    assert restorable([chain(*LOG)], [snapshot(12.0, "former")]) == ()
+    assert restorable([chain(*LOG[:3]), chain(*LOG[4:])], [snapshot(12.0), snapshot(55.0)]) == ((12.0, 20.0),)
+
+
+def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
+    """Its first moments are kept for a day. Then those after the first snapshot remain."""
+    assert restorable([chain(*LOG)], []) == ()
+    whole = chain(piece(0, 90, 0), *LOG[1:])
+    assert restorable([whole], []) == restorable([whole], [snapshot(45.0)]) == ((0.0, 50.0),)
+    assert outdated(whole, [snapshot(45.0)], 80000.0) == ()
+    assert outdated(whole, [snapshot(45.0)], 90000.0) == whole.pieces[:1]
+
+
+def test_spans_that_overlap_are_one() -> None:
+    assert joined([(5, 9), (1, 3), (2, 4), (9, 11)]) == ((1, 4), (5, 11))
+
+
+def test_what_no_snapshot_needs_is_removed() -> None:
+    """And what is needed stays of use."""
+    assert outdated(chain(*LOG), [snapshot(12.0)], 55.0) == ()
+    removed = outdated(chain(*LOG), [snapshot(45.0)], 55.0)
+    assert removed == LOG[:1]
+    rest = LOG[len(removed) :]
+    assert restorable([chain(*rest)], [snapshot(45.0)]) == ((45.0, 50.0),)
+    assert outdated(chain(*LOG), [], 55.0) == (), "its first snapshot is about to be taken"
+    assert outdated(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
+
+
+def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(f"{outdated.__module__}.raft_index", lambda _path: 190)
+    behind = dataclasses.replace(snapshot(-1e6), revision=99)
+    assert outdated(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
+
+
+def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
+    """A restored cluster begins with a raft snapshot, and may get its first write much later."""
+    idle = chain(piece(0, 90, 90), piece(1, 90), piece(2, 120))
+    assert restorable([idle], [snapshot(5.0)]) == ((5.0, 20.0),)
+    assert outdated(idle, [snapshot(5.0)], 25.0) == ()
+
+
+def write(backups: Path, numbers: t.Iterable[int], begun: float = 0.0) -> str:
+    directory = f"{directory_of(str(backups), CLUSTER)}/{chain_name(begun, '1f', 'f1')}"
+    Path(directory).mkdir(parents=True, exist_ok=True)
+    for number in numbers:
+        write_piece(directory, dataclasses.replace(piece(number, 100 + number), until=3595.0 + number), CONTENT, b"x")
+    return directory
+
+
+def test_pieces_are_found_by_their_names(tmp_path: Path) -> None:
+    directory = write(tmp_path, range(9))
+    (found,) = chains(str(tmp_path), CLUSTER)
+    assert (found.member_id, found.cluster_id) == ("1f", "f1")
+    assert [(one.number, one.until, one.last, one.raft) for one in found.pieces] == [
+        (number, 3595.0 + number, 100 + number, None) for number in range(9)
+    ]
+    assert len(list(Path(directory).iterdir())) == 2, "one directory for each hour"
+    assert chains(str(tmp_path), "other") == ()
+    Path(found.pieces[4].path).unlink()
+    assert [len(one.pieces) for one in chains(str(tmp_path), CLUSTER)] == [4, 4]
+
+
+def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> None:
+    """A chain whose pieces have a time, and the first and last index of their entries."""
+    directory = f"{directory_of(str(backups), CLUSTER)}/{chain_name(parts[0][0], '1f', cluster_id)}"
+    Path(directory).mkdir(parents=True)
+    for number, (until, first, last) in enumerate(parts):
+        content = dataclasses.replace(CONTENT, first=first, moments=((until - 5, last),) if first else ())
+        write_piece(directory, Piece("", number, until, last), content, b"x")
+
+
+def test_many_pieces_are_listed_quickly(tmp_path: Path) -> None:
+    """Every member does this once a minute, and has ten thousand after a week."""
+    moments = [3600.0 * 500_000 + 30 * number for number in range(240)]
+    for number, moment in enumerate(moments):
+        stamp = stamp_of(moment)
+        hour = Path(directory_of(str(tmp_path), CLUSTER), chain_name(0, "a", "b"), stamp[:11])
+        hour.mkdir(parents=True, exist_ok=True)
+        (hour / f"{number:08}-{stamp}-{number:x}.gz").touch()
+    with mock.patch.object(time, "strptime", wraps=time.strptime) as parse:
+        (listed,) = chains(str(tmp_path), CLUSTER)
+    assert [piece.until for piece in listed.pieces] == moments
+    assert parse.call_count == 2, "once for each hour"
+
+
+def test_entries_of_a_leader_without_a_quorum_do_not_count(tmp_path: Path) -> None:
+    """Others have replaced them when it came back, long after the last one was written."""
+    log_of(tmp_path, "c", (60.0, 1, 100), (120.0, 101, 110), (180.0, 111, 150), (240.0, 0, 150), (9000.0, 105, 170))
+    (chain,) = chains(str(tmp_path), CLUSTER)
+    assert [reached_at(chain.pieces, moment) for moment in (60.0, 119.0, 179.0, 9000.0)] == [100, 104, 104, 170]
+
+
+def test_a_clock_that_was_ahead_for_a_while_hides_nothing(tmp_path: Path) -> None:
+    """As after the start of a machine with a clock in local time."""
+    log_of(tmp_path, "c", (60.0, 1, 10), (3720.0, 11, 20), (180.0, 21, 30), (240.0, 31, 40), (3780.0, 41, 50))
+    (chain,) = chains(str(tmp_path), CLUSTER)
+    assert [reached_at(chain.pieces, moment) for moment in (60.0, 175.0, 239.0, 240.0, 3779.0)] == [10, 30, 40, 40, 50]
+    assert [index_at(chain.pieces, moment) for moment in (59.0, 60.0, 200.0, 3720.0)] == [None, 10, 10, 20]
+
+
+def test_the_revision_of_an_entry_is_between_those_that_were_seen(tmp_path: Path) -> None:
+    """Not every entry is a write."""
+    directory = write(tmp_path, [])
+    for number, applied in enumerate([(100, 50), (118, 66), (130, 78)]):
+        content = dataclasses.replace(CONTENT, applied=applied)
+        write_piece(directory, piece(number, 100 + 10 * number), content, b"x")
+    (found,) = chains(str(tmp_path), CLUSTER)
+    assert [revisions_at(found.pieces, index) for index in (100, 110, 118, 119, 125, 200)] == [
+        *((50, 50), (58, 60), (66, 66)),
+        *((67, 67), (73, 73), (78, 148)),
+    ]
+    assert revisions_at(found.pieces, 20) == (1, 50), "that of an empty cluster"
+    write_piece(directory, piece(1, 110), CONTENT, b"x")
+    assert revisions_at(chains(str(tmp_path), CLUSTER)[0].pieces[1:2], 110) == (0, 0), "it is unknown"
+
+
+def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> None:
+    """The entries of an hour would be taken for those of its end."""
+    directory = write(tmp_path, [])
+    for number, (until, timed_from) in enumerate([(60.7, 0.0), (3660.0, 3600.0), (3720.0, 3663.0)]):
+        content = dataclasses.replace(CONTENT, first=10 * number + 1, moments=((until, 10 * number + 10),))
+        content = dataclasses.replace(content, until=until, timed_from=timed_from)
+        write_piece(directory, Piece("", number, until, 10 * number + 10), content, b"x")
+    (found,) = chains(str(tmp_path), CLUSTER)
+    assert [reached_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
+    with pytest.raises(SnapshotError, match=r"Nothing read the log from 1970-01-01 00:01:00 UTC to .* 01:00:00 UTC"):
+        reached_at(found.pieces, 1800.0)
+
+
+def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -> None:
+    log_of(tmp_path, "c", *((60.0 * number, 10 * number, 10 * number + 9) for number in range(1, 6)))
+    found = chains(str(tmp_path), CLUSTER)
+    (whole,) = found
+    with_start = [dataclasses.replace(whole, pieces=(dataclasses.replace(whole.pieces[0], raft=5), *whole.pieces[1:]))]
+    Path(whole.pieces[2].path).write_bytes(b"damaged")
+    taken = [snapshot(70.0), snapshot(250.0)]
+    assert restorable(intact(with_start, taken, 100.0), taken) == ((70.0, 300.0),), "it is not needed"
+    assert restorable(intact(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
+
+
+def test_damage_is_noticed(tmp_path: Path) -> None:
+    write(tmp_path, [0])
+    path = Path(chains(str(tmp_path), CLUSTER)[0].pieces[0].path)
+    assert (read_content(str(path)), read_piece(str(path))) == (CONTENT, (CONTENT, b"x"))
+    whole = path.read_bytes()
+    for damaged in (whole[:-9], whole[:-5] + b"x" + whole[-4:], b"", gzip.compress(b"{}\n")):
+        path.write_bytes(damaged)
+        with pytest.raises(SnapshotError, match="is damaged"):
+            read_piece(str(path))

@@ -1,0 +1,166 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
+    Restored,
+    Restorer,
+    distinct,
+    text_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace, Rejected
+from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+
+
+@pytest.fixture
+def cluster() -> FakeCluster:
+    return FakeCluster()
+
+
+@pytest.fixture
+def snapshot() -> StoredKeys:
+    """Ten keys of an application and one of another."""
+    database = StoredKeys()
+    for number in range(10):
+        database.put(b"/app/%d" % number, b"old")
+    database.put(b"/other", b"old")
+    return database
+
+
+def restore(
+    cluster: FakeCluster,
+    snapshot: StoredKeys,
+    *,
+    overwrite: bool = True,
+    delete: bool = False,
+    check_mode: bool = False,
+) -> Restored:
+    clients = [cluster.client("n1"), cluster.client("n2")]
+    return Restorer(snapshot, clients, overwrite=overwrite, delete=delete).run([b"/app/"], check_mode=check_mode)
+
+
+def content(cluster: FakeCluster) -> dict[bytes, bytes]:
+    return {key: entry[0] for key, entry in cluster.keys.items()}
+
+
+def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    snapshot.put(b"/app/lock", b"me", lease=5)
+    snapshot.delete(b"/app/9")
+    client = cluster.client("n1")
+    client.put(b"/app/1", b"new")
+    client.put(b"/app/2", b"old")
+    client.put(b"/app/later", b"new")
+    before = content(cluster)
+
+    planned = restore(cluster, snapshot, check_mode=True)
+    assert content(cluster) == before
+    assert (planned.created.count, planned.updated.names) == (8, ["/app/1"])
+    assert (planned.surplus.names, planned.unleased.names) == (["/app/later"], ["/app/lock"])
+    assert text_of(planned, check_mode=True).splitlines() == [
+        "nothing was changed yet. These keys would be",
+        "  8 created: /app/0, /app/3, /app/4, /app/5, /app/6, …",
+        "  1 changed back: /app/1",
+        "  1 without the lease that they had, so they do not expire: /app/lock",
+        "  1 left, which the snapshot does not have: /app/later",
+    ]
+
+    missing = restore(cluster, snapshot, overwrite=False)
+    assert (missing.created, missing.newer.names) == (planned.created, ["/app/1"])
+    assert content(cluster)[b"/app/1"] == b"new"
+    assert restore(cluster, snapshot, delete=True).deleted.names == ["/app/later"]
+    expected = {b"/app/%d" % number: b"old" for number in range(9)}
+    assert content(cluster) == {**expected, b"/app/lock": b"me"}
+    again = restore(cluster, snapshot, delete=True)
+    assert not again.changed
+    assert text_of(again, check_mode=False) == "no key has to be changed"
+
+
+def test_what_others_change_meanwhile_is_left(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster.client("n1").put(b"/app/4", b"present")
+    write_if = Client.write_if
+    others = [(b"/app/3", b"theirs"), (b"/app/4", b"theirs")]
+
+    def slow(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:
+        while others:
+            cluster.client("n2").put(*others.pop())
+        return write_if(self, writes, **options)
+
+    monkeypatch.setattr(Client, "write_if", slow)
+    restored = restore(cluster, snapshot)
+    assert (restored.created.count, restored.conflicts.names) == (8, ["/app/3", "/app/4"])
+    assert not restored.updated.count
+    assert content(cluster)[b"/app/3"] == content(cluster)[b"/app/4"] == b"theirs"
+
+
+def test_an_interrupted_restore_is_run_again(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(_restore, "_MOST_WRITES", 3)
+    write_if, batches = Client.write_if, [1, 2]
+
+    def interrupted(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:
+        if not batches:
+            raise KeyboardInterrupt
+        batches.pop()
+        return write_if(self, writes, **options)
+
+    monkeypatch.setattr(Client, "write_if", interrupted)
+    with pytest.raises(KeyboardInterrupt):
+        restore(cluster, snapshot)
+    monkeypatch.setattr(Client, "write_if", write_if)
+    assert len(cluster.keys) == 6
+    assert restore(cluster, snapshot).created.count == 4
+    assert len(cluster.keys) == 10
+
+
+def test_a_lost_answer_is_no_conflict(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    cluster.loses = ["KV/Txn"]
+    restored = restore(cluster, snapshot)
+    assert (restored.created.count, restored.conflicts.count) == (10, 0)
+
+
+def test_lower_limits_of_the_cluster(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    cluster.max_txn_ops = 3
+    snapshot.put(b"/app/large", bytes(1000))
+    write_if = Client.write_if
+
+    def limited(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:
+        if sum(len(write.value or b"") for write in writes) > 900:
+            raise Rejected("too large", reason="etcdserver: request is too large")
+        return write_if(self, writes, **options)
+
+    monkeypatch.setattr(Client, "write_if", limited)
+    restored = restore(cluster, snapshot)
+    assert (restored.created.count, restored.oversized.names) == (10, ["/app/large"])
+
+
+def test_a_full_database_ends_it(cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch) -> None:
+    def full(self: Client, writes: t.Sequence[Write], **_options: t.Any) -> int | None:
+        raise NoSpace("full", reason="etcdserver: mvcc: database space exceeded")
+
+    monkeypatch.setattr(Client, "write_if", full)
+    with pytest.raises(NoSpace):
+        restore(cluster, snapshot)
+
+
+def test_an_empty_prefix() -> None:
+    tried(
+        "module_utils/_cluster/keys/restore.py",
+        "Name what the keys begin with.",
+        lambda: distinct(["/app/", ""]),
+        lambda: distinct(["/app/", "/web/"]),
+    )

@@ -1,0 +1,140 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import contextlib
+import random
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ansible_collections.quorum.etcd.plugins.module_utils._client.client import KeyValue
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage import (
+    KeyUsage,
+    Summary,
+    Usage,
+    of_cluster,
+    of_revisions,
+    text_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, revisions
+from ansible_collections.quorum.etcd.plugins.modules import usage_info
+from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+
+
+def keys_of(sizes: dict[str, int]) -> list[KeyUsage]:
+    return [KeyUsage(name.encode(), Usage(1, sizes[name], 0, 1), 1) for name in sorted(sizes)]
+
+
+def prefixes_of(sizes: dict[str, int]) -> list[tuple[str, int]]:
+    return [(prefix.decode(), usage.size) for prefix, usage in Summary(keys_of(sizes)).prefixes()]
+
+
+def test_prefixes_are_as_long_as_makes_sense() -> None:
+    sizes = {f"/registry/events/default/{number}": 10 for number in range(50)}
+    sizes.update({f"/registry/pods/{number % 30}/{number}": 10 for number in range(30)})
+    sizes.update({f"/registry/{kind}/x": 3 for kind in "abcdef"})
+    sizes.update({"/service/batman/leader": 50, "/service/batman/members/pg1": 30, "plain": 2})
+    assert prefixes_of(sizes) == [
+        ("/registry/", 818),
+        ("/registry/events/default/", 500),
+        ("/registry/pods/", 300),
+        ("/service/batman/", 80),
+    ]
+    assert prefixes_of({"a": 1, "/b": 2}) == []
+    assert prefixes_of({}) == []
+
+
+NAMES = st.text("/ab", min_size=1, max_size=8)
+
+
+@given(st.dictionaries(NAMES, st.integers(1, 100)))
+def test_the_sum_of_each_prefix_is_exact(sizes: dict[str, int]) -> None:
+    summary = Summary(keys_of(sizes))
+    assert summary.total.size == sum(sizes.values())
+    for prefix, usage in summary.prefixes():
+        below = [size for name, size in sizes.items() if name.startswith(prefix.decode())]
+        assert (usage.count, usage.size) == (len(below), sum(below))
+
+
+def test_many_prefixes_are_forgotten_and_large_ones_are_not() -> None:
+    chance = random.Random(1)
+    sizes = {f"/{chance.random()}/{number}": 1 for number in range(20_000)}
+    sizes["/0.5/large"] = 3000
+    summary = Summary(keys_of(sizes))
+    assert [prefix for prefix, _usage in summary.prefixes()] == [b"/0.5/"]
+    assert len(summary._closed) < 1100
+
+
+def test_history_of_a_database() -> None:
+    database = StoredKeys()
+    for number in range(100):
+        database.put(b"/leases/scheduler", b"%3d" % number * 100, lease=7)
+    database.put(b"/pods/a", b"v" * 50_000)
+    database.put(b"/events/b", b"v" * 20_000)
+    database.delete(b"/events/b")
+    database.raise_revision()
+    summary = Summary(of_revisions(by_key(revisions(database))))
+    total = summary.total
+    assert (total.count, total.leased, total.revisions) == (2, 1, 103)
+    assert 50_300 < total.size < 50_600
+    assert 49_700 < total.history < 57_000
+    assert [(prefix, usage.count, usage.revisions) for prefix, usage in summary.prefixes()] == [
+        (b"/pods/", 1, 1),
+        (b"/leases/", 1, 100),
+        (b"/events/", 0, 2),
+    ]
+    assert summary.most_written.highest()[0] == (b"/leases/scheduler", 100)
+
+
+def test_keys_of_a_cluster() -> None:
+    """They take about as much there as in a database."""
+    database = StoredKeys()
+    entries = []
+    for number in range(100):
+        key, value = b"/app/%02d" % number, bytes(number)
+        database.put(key, value)
+        entries.append(KeyValue(key, value, 100, 100, 1))
+    seen, stored = Summary(of_cluster(entries)).total, Summary(of_revisions(by_key(revisions(database)))).total
+    assert abs(seen.size - stored.size) < 0.1 * stored.size
+
+
+def test_names_do_not_spoil_the_table() -> None:
+    result = {
+        "total": {"count": 2, "size": 100, "leased": 0},
+        "prefixes": [{"prefix": "/" + "鍵" * 500 + "/", "count": 2, "size": 100, "leased": 0}],
+        "largest": [{"key": "k" * 1000, "size": 100}, {"key": "/b", "size": 1}],
+        "most_written": [{"key": "/b", "writes": 1}],
+        "leases": 0,
+        "database": {"size": 20_000, "free": 4096},
+    }
+    text = text_of(result)
+    assert max(map(len, text.splitlines())) < 120
+    assert "MOST OFTEN WRITTEN" not in text
+    assert "gives 4.0 KiB back, and after a compaction up to 19.4 KiB" in text
+
+
+def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = FakeCluster(1)
+
+    def read() -> None:
+        usage_info.usage_of_cluster([cluster.client("n1")])
+
+    def mended() -> None:
+        cluster.leader = "n1"
+        read()
+
+    cluster.leader = None
+    monkeypatch.setattr(usage_info, "database_in", lambda _path: contextlib.nullcontext(StoredKeys()))
+    tried(
+        "modules/usage_info.py",
+        "Check the cluster, or read a snapshot.",
+        read,
+        lambda: usage_info.usage_of_snapshot("/srv/etcd.db"),
+        mended,
+    )

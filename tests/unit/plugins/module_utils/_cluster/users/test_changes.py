@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.changes import (
+    User,
+    desired_permissions,
+    parse_permissions,
+    role_calls,
+    show_permissions,
+    user_calls,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+
+
+def names(calls: t.Iterable[t.Any]) -> list[str]:
+    return [call.name for call in calls]
+
+
+def test_permissions_add_up() -> None:
+    found = parse_permissions({"read": ["/a/*", "/b"], "write": ["/b"], "readwrite": None, "other": ["x"]})
+    assert show_permissions(found) == {"read": ["/a/*"], "readwrite": ["/b"]}
+    kept = desired_permissions(found, parse_permissions({"write": ["/a/*"], "read": ["/b", "/c"]}), append=True)
+    assert show_permissions(kept) == {"read": ["/c"], "readwrite": ["/a/*", "/b"]}
+
+
+def test_a_role() -> None:
+    read, write = parse_permissions({"read": ["/a", "/b"]}), parse_permissions({"write": ["/b", "/c"]})
+    assert names(role_calls("app", None, read)) == ["RoleAdd", "RoleGrantPermission", "RoleGrantPermission"]
+    assert role_calls("app", read, read) == ()
+    changed = role_calls("app", read, write)
+    assert names(changed) == ["RoleGrantPermission", "RoleGrantPermission", "RoleRevokePermission"]
+    assert changed[-1].request["role"] == "app"
+    assert names(role_calls("app", read, None)) == ["RoleDelete"]
+    assert role_calls("app", None, None) == ()
+
+
+@pytest.mark.parametrize(
+    ("user", "roles", "login", "expected"),
+    [
+        ({"password": "p"}, None, "", ["UserAdd", "UserGrantRole"]),
+        ({"certificate": True}, None, "", ["UserAdd", "UserGrantRole"]),
+        ({"password": "p"}, ["app"], "accepted", []),
+        ({"password": "p"}, ["app"], "refused", ["UserChangePassword"]),
+        ({"password": "p"}, ["app"], "", []),
+        ({"password": "p"}, ["app"], "certificate", ["UserDelete", "UserAdd", "UserGrantRole"]),
+        ({"certificate": True}, ["app"], "certificate", []),
+        ({"certificate": True}, ["app", "x"], "refused", ["UserDelete", "UserAdd", "UserGrantRole"]),
+        ({}, ["x"], "", ["UserGrantRole", "UserRevokeRole"]),
+        ({"append": True}, ["x"], "", ["UserGrantRole"]),
+    ],
+)
+def test_a_user(user: dict[str, t.Any], roles: list[str] | None, login: str, expected: list[str]) -> None:
+    assert names(user_calls(User("app", roles=("app",), **user), roles, login)) == expected
+
+
+def test_a_user_who_would_lose_roles_in_an_interrupted_change() -> None:
+    user = User("app", "secret", roles=("app",), append=True)
+    with pytest.raises(Refused) as refused:
+        user_calls(user, ["app", "x"], "certificate")
+    assert "app, x" in refused.value.remedy
+    assert "secret" not in repr(user)
+
+
+def test_a_new_user_needs_a_way_to_log_in() -> None:
+    with pytest.raises(InvalidInput, match="no user app yet"):
+        user_calls(User("app"), None, "")

@@ -1,0 +1,180 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.address import (
+    certificate_name,
+    host_of,
+    ip_of,
+    is_loopback,
+    meet,
+    password_of,
+    shown,
+    unreachable,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("192.0.2.1", "192.0.2.1"),
+        ("2001:DB8::0:1", "2001:db8::1"),
+        ("fe80::1%eth0", None),
+        ("192.0.2.1%eth0", None),
+        ("192.0.2.256", None),
+        ("etcd1.example.com", None),
+        ("", None),
+    ],
+)
+def test_ip_of(text: str, expected: str | None) -> None:
+    found = ip_of(text)
+    assert (None if found is None else str(found)) == expected
+
+
+@pytest.mark.parametrize(
+    ("url", "text", "password"),
+    [
+        ("https://mirror.example.com/etcd", "https://mirror.example.com/etcd", ""),
+        ("https://user:hunter2@mirror.example.com/etcd", "https://mirror.example.com/etcd", "hunter2"),
+        ("https://token@mirror.example.com", "https://mirror.example.com", ""),
+        ("https://user:hu#n/t?er2@mirror.example.com/etcd", "https://mirror.example.com/etcd", "hu#n/t?er2"),
+        ("https://user:a@b@mirror.example.com", "https://mirror.example.com", "a@b"),
+        ("https://user:hunter2@[mirror", "https://[mirror", "hunter2"),
+        ("https://mirror.example.com/@scope/etcd", "https://mirror.example.com/@scope/etcd", ""),
+        ("user:hunter2@mirror", "mirror", "hunter2"),
+        ("go", "go", ""),
+    ],
+)
+def test_passwords_in_urls(url: str, text: str, password: str) -> None:
+    assert shown(url) == text
+    assert password_of(url) == password
+
+
+@pytest.mark.parametrize(
+    ("host", "expected"),
+    [
+        ("localhost", True),
+        ("Localhost", True),
+        ("127.8.8.8", True),
+        ("::1", True),
+        ("0.0.0.0", False),
+        ("192.0.2.1", False),
+        ("localhost.example.com", False),
+        ("localhost.", True),
+        ("etcd1.localhost", True),
+        ("localhost4.localdomain4", True),
+        ("ip6-localhost", True),
+        ("::ffff:127.0.0.1", True),
+        ("mylocalhost", False),
+        ("", False),
+    ],
+)
+def test_is_loopback(host: str, expected: bool) -> None:
+    assert is_loopback(host) is expected
+
+
+@pytest.mark.parametrize(
+    ("host", "alone", "problem"),
+    [
+        ("192.0.2.1", False, ""),
+        ("2001:db8::1", False, ""),
+        ("etcd1.example.com", False, ""),
+        ("localhost", True, ""),
+        ("localhost", False, "localhost is only reachable from the machine itself."),
+        ("::1", False, "::1 is only reachable from the machine itself."),
+        ("0.0.0.0", True, "0.0.0.0 is not an address that others can reach."),
+        ("::", True, ":: is not an address that others can reach."),
+        ("224.0.0.1", True, "224.0.0.1 is not an address that others can reach."),
+        ("fe80::1", True, "fe80::1 is not an address that others can reach."),
+        ("192.0.2.256", True, "'192.0.2.256' is neither an IP address nor a host name."),
+        ("", True, "'' is neither an IP address nor a host name."),
+        (
+            "bücher.example",
+            True,
+            "'bücher.example' is neither an IP address nor a host name. In DNS this name is xn--bcher-kva.example.",
+        ),
+    ],
+)
+def test_unreachable(host: str, alone: bool, problem: str) -> None:
+    assert unreachable(host, alone=alone) == problem
+
+
+def test_a_name_as_dns_has_it() -> None:
+    def check(host: str) -> None:
+        problem, separator, remedy = unreachable(host).partition(". ")
+        if problem:
+            raise QuorumError(problem + separator, remedy=remedy)
+
+    tried(
+        "module_utils/_core/address.py",
+        "In DNS this name is xn--bcher-kva.example.",
+        lambda: check("bücher.example"),
+        lambda: check("xn--bcher-kva.example"),
+    )
+
+
+@pytest.mark.parametrize(
+    ("url", "host"),
+    [
+        ("http://etcd1:2379", "etcd1"),
+        ("https://[2001:db8::1]:2379/", "2001:db8::1"),
+        ("192.0.2.1:2379", "192.0.2.1"),
+        ("http://:2379", ""),
+        ("http://[::1", ""),
+        ("unix:///run/etcd.sock", "unix:///run/etcd.sock"),
+    ],
+)
+def test_host_of(url: str, host: str) -> None:
+    assert host_of(url) == host
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "expected"),
+    [
+        ("192.0.2.1", "192.0.2.1", True),
+        ("192.0.2.1", "192.0.2.2", False),
+        ("localhost", "127.0.0.1", True),
+        ("localhost", "127.0.0.2", False),
+        ("0.0.0.0", "127.0.0.2", True),
+        ("0.0.0.0", "::1", False),
+        ("::", "127.0.0.2", True),
+        ("etcd1", "etcd1", True),
+        ("etcd1", "192.0.2.1", False),
+    ],
+)
+def test_meet(one: str, other: str, expected: bool) -> None:
+    assert meet(one, other) is expected
+    assert meet(other, one) is expected
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("etcd.example.com", "etcd.example.com"),
+        ("etcd.example.com.", "etcd.example.com"),
+        ("2001:DB8::0:1", "2001:db8::1"),
+        ("*.example.com", "*.example.com"),
+        ("Bücher.example", "xn--bcher-kva.example"),
+        ("*.пример.рф", "*.xn--e1afmkfd.xn--p1ai"),
+        ("xn--bcher-kva.example", "xn--bcher-kva.example"),
+        ("straße.example", ""),  # Python would take it for strasse.example
+        ("https://etcd.example.com", ""),
+        ("etcd.example.com:2379", ""),
+        ("[2001:db8::1]", ""),
+        ("etcd.example.com/path", ""),
+        ("a.*.example.com", ""),
+        ("*", ""),
+        ("a..b", ""),
+        ("ü" * 64, ""),
+        ("two words", ""),
+        ("", ""),
+    ],
+)
+def test_names_of_certificates(text: str, name: str) -> None:
+    assert certificate_name(text) == name

@@ -1,0 +1,113 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What etcd writes itself is read in ``tests/integration/test_many_keys.py``."""
+
+from __future__ import annotations
+
+import contextlib
+import struct
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
+
+SIZE = 512
+
+
+def leaf(*entries: tuple[bytes, bytes]) -> bytes:
+    """The entries of a page, after its header."""
+    heads, contents = b"", b""
+    for number, (key, value) in enumerate(entries):
+        distance = 16 * (len(entries) - number) + len(contents)
+        heads += struct.pack("<IIII", 0, distance, len(key), len(value))
+        contents += key + value
+    return heads + contents
+
+
+def page(number: int, kind: int, length: int, content: bytes) -> bytes:
+    return struct.pack("<QHHI", number, kind, length, (16 + len(content)) // SIZE) + content
+
+
+def meta(number: int, root: int, transaction: int) -> bytes:
+    return page(number, 4, 0, struct.pack("<IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction))
+
+
+@pytest.fixture
+def file(tmp_path: Path) -> Path:
+    """A bucket of two pages, of which one continues on the next, and one bucket within its entry."""
+    inline = struct.pack("<QQ", 0, 0) + page(0, 2, 1, leaf((b"x", b"y")))
+    pages = {
+        0: meta(0, 8, 6),
+        1: meta(1, 2, 7),
+        2: page(2, 2, 2, leaf((b"inline", inline), (b"key", struct.pack("<QQ", 3, 0)))),
+        3: page(3, 1, 2, struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5)),
+        4: page(4, 2, 1, leaf((b"a", b"1"))),
+        5: page(5, 2, 2, leaf((b"b", b"2" * 600), (b"c", b""))),
+    }
+    path = tmp_path / "db"
+    path.write_bytes(b"".join(pages.get(number, b"").ljust(SIZE, b"\0") for number in (0, 1, 2, 3, 4)) + pages[5])
+    with path.open("ab") as stream:
+        stream.write(bytes(9 * SIZE - path.stat().st_size))
+    return path
+
+
+def test_entries_and_free_pages(file: Path) -> None:
+    with contextlib.closing(Database(str(file))) as database:
+        entries = list(database.entries(b"key"))
+        assert [(entry.key, entry.value) for entry in entries] == [(b"a", b"1"), (b"b", b"2" * 600), (b"c", b"")]
+        assert [(entry.key, entry.value) for entry in database.entries(b"inline")] == [(b"x", b"y")]
+        assert not list(database.entries(b"other"))
+        for entry in (*entries, *database.entries(b"inline")):
+            assert database.read(entry.position, len(entry.value)) == entry.value
+        assert (database.size, database.free()) == (9 * SIZE, 2 * SIZE)
+
+
+@pytest.mark.parametrize(("compacted", "revision"), [(5, 7), (9, 9)])
+def test_what_it_has_of_the_log(tmp_path: Path, compacted: int, revision: int) -> None:
+    """The mark of a deleted key is removed by a compaction, though its revision was the last one."""
+    numbers = {b"consistent_index": 70, b"scheduledCompactRev": compacted}
+    values = leaf(*((name, number.to_bytes(8, "big")) for name, number in numbers.items()))
+    written = [number.to_bytes(8, "big") + b"_" + bytes(8) for number in (2, 3, 7)]
+    pages = [
+        meta(0, 2, 6),
+        meta(1, 2, 7),
+        page(
+            2,
+            2,
+            2,
+            leaf((b"key", struct.pack("<QQ", 3, 0)), (b"meta", struct.pack("<QQ", 0, 0) + page(0, 2, 2, values))),
+        ),
+        page(3, 1, 2, struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5)),
+        page(4, 2, 1, leaf((written[0], b""))),
+        page(5, 2, 2, leaf((written[1], b""), (written[2], b""))),
+    ]
+    (tmp_path / "db").write_bytes(b"".join(one.ljust(SIZE, b"\0") for one in pages))
+    with contextlib.closing(Database(str(tmp_path / "db"))) as database:
+        assert database.applied() == (70, revision)
+    damaged = (tmp_path / "db").read_bytes().replace(struct.pack("<IIQIIQ", 0, 0, 4, 0, 0, 5), bytes(32))
+    (tmp_path / "db").write_bytes(damaged)
+    with contextlib.closing(Database(str(tmp_path / "db"))) as database, pytest.raises(DataError, match="is damaged"):
+        database.applied()
+
+
+def test_files_that_are_no_database(file: Path, tmp_path: Path) -> None:
+    with pytest.raises(DataError, match="No such file"):
+        Database(str(tmp_path / "missing"))
+    other = tmp_path / "other"
+    for text, reason in (
+        (b"", "incomplete"),
+        (b"text" * 99, "not a database"),
+        (file.read_bytes()[:520], "incomplete"),
+    ):
+        other.write_bytes(text)
+        with pytest.raises(DataError, match=reason):
+            Database(str(other))
+    data = bytearray(file.read_bytes())
+    data[4 * SIZE] = 77
+    other.write_bytes(data)
+    with contextlib.closing(Database(str(other))) as database, pytest.raises(DataError, match="page 4 is not valid"):
+        list(database.entries(b"key"))

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import damage
+
+START = '{"level":"info","msg":"starting etcd"}'
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "panic: tocommit(81) is out of range [lastIndex(42)]. Was the raft log corrupted, truncated, or lost?",
+        "panic: 8211f1d0f64f3269 state.commit 900 is out of range [1, 45]",
+        '{"level":"fatal","msg":"failed to read WAL, cannot be repaired","error":"walpb: crc mismatch"}',
+        "etcdmain: wal: crc mismatch",
+        '{"level":"fatal","error":"wal: file not found which matches the snapshot index \'9\'"}',
+        '{"level":"panic","error":"failed to find database snapshot file (snap: snapshot file does not exist)"}',
+        '{"level":"panic","msg":"failed to open database","error":"invalid database"}',
+        "panic: assertion failed: Page expected to be: 7, but self identifies as 0",
+    ],
+)
+def test_damage_is_found(line: str) -> None:
+    assert damage([START, line, START]) in line
+    assert damage([START, line, START])
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "",
+        '{"level":"fatal","msg":"listen tcp 192.0.2.1:2380: bind: cannot assign requested address"}',
+        '{"level":"panic","msg":"failed to open database","error":"permission denied"}',
+        '{"level":"fatal","msg":"failed to save Raft hard state and entries","error":"no space left on device"}',
+        # of another version, which reads the data
+        "panic: unmarshal should never fail (proto: cannot parse invalid wire-format data)",
+        '{"level":"warn","msg":"failed to find [SNAPSHOT-INDEX].snap.db","error":"snap: no available snapshot"}',
+    ],
+)
+def test_other_failures_are_not_damage(line: str) -> None:
+    assert damage([START, line]) == ""

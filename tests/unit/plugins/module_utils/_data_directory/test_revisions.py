@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What etcd writes itself is read in ``tests/integration/test_many_keys.py``."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision, by_key, newest
+
+
+def revision(key: bytes, number: int, *, deleted: bool = False) -> KeyRevision:
+    return KeyRevision(key, number, 0, deleted, 1, 0, 0, 0, 0)
+
+
+@pytest.mark.parametrize("length", [0, 1, 9, 10, 11, 95])
+def test_more_revisions_than_are_sorted_in_memory(monkeypatch: pytest.MonkeyPatch, length: int) -> None:
+    monkeypatch.setattr(revisions, "_SORTED", 10)
+    monkeypatch.setattr(revisions, "_READ", 3)
+    chance = random.Random(length)
+    written = [revision(b"%d" % chance.randrange(20), number) for number in range(length)]
+    assert list(by_key(iter(written))) == sorted(written)
+
+
+def test_the_newest_revision_of_keys_that_exist() -> None:
+    written = [
+        revision(b"a", 1),
+        revision(b"b", 2),
+        revision(b"a", 3, deleted=True),
+        revision(b"b", 4, deleted=True),
+        revision(b"b", 10),
+        revision(b"c", 11),
+    ]
+    assert [(last.key, last.revision) for last in newest(by_key(written))] == [(b"b", 10), (b"c", 11)]

@@ -1,0 +1,124 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The end of a log, compared with what reading all of it gives."""
+
+from __future__ import annotations
+
+import tempfile
+import typing as t
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal as _wal
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_record
+
+Mark = t.Tuple[int, int]
+Record = t.Tuple[int, bytes]
+
+
+def varint(number: int) -> bytes:
+    return (bytes((number & 0x7F | 0x80,)) + varint(number >> 7)) if number > 0x7F else bytes((number,))
+
+
+def message(*numbers: int) -> bytes:
+    return b"".join(varint(position << 3) + varint(number) for position, number in enumerate(numbers, 1))
+
+
+def entry(term: int, index: int, payload: bytes = b"") -> Record:
+    return wal_record.ENTRY, message(0, term, index) + b"\x22" + varint(len(payload)) + payload
+
+
+def state(term: int, commit: int) -> Record:
+    return wal_record.STATE, message(term, 7, commit)
+
+
+def snapshot(term: int, index: int) -> Record:
+    return wal_record.SNAPSHOT, message(index, term)
+
+
+def frame(kind: int, data: bytes, checksum: int) -> bytes:
+    body = b"\x08" + varint(kind) + b"\x10" + varint(checksum) + b"\x1a" + varint(len(data)) + data
+    padding = -len(body) % 8
+    length = len(body) | ((0x80 | padding) << 56 if padding else 0)
+    return length.to_bytes(8, "little") + body + bytes(padding)
+
+
+def write(directory: str, files: t.Sequence[t.Sequence[Record]]) -> str:
+    """A log as etcd writes it. Returns the path of its last file."""
+    checksum, path = 0, ""
+    for number, records in enumerate(files):
+        frames = [frame(wal_record.CHECKSUM, b"", checksum)]
+        for kind, data in ((wal_record.METADATA, message(0x1F, 0xF1)), *records):
+            checksum = wal_record.crc32c(data, checksum)
+            frames.append(frame(kind, data, checksum))
+        path = f"{directory}/{number:016x}-{number:016x}.wal"
+        Path(path).write_bytes(b"".join(frames) + bytes(64))
+    return path
+
+
+def read_all(files: t.Iterable[t.Iterable[Record]]) -> Mark:
+    """Term and index after all records in their order."""
+    last = (0, 0)
+    for kind, data in (record for records in files for record in records):
+        fields = wal_record.fields(data)
+        if kind == wal_record.ENTRY:
+            last = (wal_record.number(fields.get(2)), wal_record.number(fields.get(3)))
+        elif kind == wal_record.SNAPSHOT and wal_record.number(fields.get(1)) > last[1]:
+            last = (wal_record.number(fields.get(2)), wal_record.number(fields.get(1)))
+    return last
+
+
+_INDEXES, _TERMS = st.integers(1, 40), st.integers(1, 3)
+_RECORDS = st.one_of(
+    st.builds(entry, _TERMS, _INDEXES, st.binary(max_size=40)),
+    st.builds(state, _TERMS, _INDEXES),
+    st.builds(snapshot, _TERMS, _INDEXES),
+)
+_FILES = st.lists(st.lists(_RECORDS, max_size=6), min_size=1, max_size=4)
+
+
+@pytest.mark.long
+@given(_FILES, st.sampled_from([16, 50, 1 << 20]))
+def test_the_last_entry_is_that_of_the_whole_log(files: list[list[Record]], block: int) -> None:
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_BLOCK", block):
+        write(directory, files)
+        assert _wal.last_entry(directory) == read_all(files)
+
+
+@pytest.mark.long
+@given(_FILES, st.sampled_from([0, 100, 1 << 20]))
+def test_a_completed_log_has_all_entries_committed(files: list[list[Record]], unsynced: int) -> None:
+    index = read_all(files)[1]
+    states = [wal_record.fields(data) for kind, data in files[-1] if kind == wal_record.STATE]
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_UNSYNCED", unsynced):
+        path = write(directory, files)
+        if not index and not states:
+            with pytest.raises(DataError, match="no entries"):
+                _wal.complete(directory)
+            return
+        assert _wal.complete(directory) == index
+        *records, last, added = _wal.frames(path)
+    term, vote, commit = (wal_record.number(states[-1].get(field)) for field in (1, 2, 3)) if states else (0, 0, 0)
+    data = message(term, vote, max(commit, index + 1))
+    assert len(records) == 2 + len(files[-1])
+    assert last[3] == message(0, read_all(files)[0], index + 1), "without content"
+    assert added == {1: wal_record.STATE, 2: wal_record.crc32c(data, wal_record.number(last[2])), 3: data}
+
+
+@pytest.mark.parametrize("lost", [1, 30, 2000])
+def test_an_entry_that_did_not_reach_the_disk_is_not_committed(tmp_path: Path, lost: int) -> None:
+    """etcd would not start with it."""
+    entries = [entry(2, 5, b"x" * 100), state(2, 4), entry(2, 6, b"x" * 100), entry(2, 7, b"x" * 2001)]
+    path = Path(write(str(tmp_path), [[entry(1, 4)], entries]))
+    text = path.read_bytes().rstrip(b"\0")
+    path.write_bytes(text[:-lost] + bytes(lost + 64))
+    assert _wal.last_entry(str(tmp_path)) == (2, 7)
+    assert _wal.complete(str(tmp_path)) == 6
+    assert _wal.last_entry(str(tmp_path)) == (2, 7), "without content"

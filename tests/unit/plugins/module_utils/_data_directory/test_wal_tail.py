@@ -1,0 +1,206 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A log is read while it grows. ``tests/integration/test_moments.py`` reads that of real members."""
+
+from __future__ import annotations
+
+import io
+import tempfile
+import typing as t
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_tail as growth
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    CHECKSUM,
+    ENTRY,
+    METADATA,
+    SNAPSHOT,
+    STATE,
+    crc32c,
+    encoded,
+    fields,
+    frame,
+    long_crc32c,
+    number,
+    sizes_of,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import (
+    Gap,
+    Growth,
+    Position,
+    beginning,
+    grown,
+    is_valid,
+    is_whole_raft_snapshot,
+    raft_snapshot,
+)
+
+Record = t.Tuple[int, bytes]
+
+
+def entry(index: int, term: int = 1, size: int = 0) -> Record:
+    return ENTRY, encoded({1: 0, 2: term, 3: index, 4: bytes(size)})
+
+
+def raft(index: int) -> Record:
+    return SNAPSHOT, encoded({1: index, 2: 1})
+
+
+def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
+    """A file of a log after one whose checksum is ``before``, and its own checksum."""
+    written = [frame(CHECKSUM, b"", before)]
+    for kind, data in ((METADATA, encoded({1: 0x1F, 2: 0xF1})), *records):
+        written.append(frame(kind, data, before))
+        before = crc32c(data, before)
+    return b"".join(written), before
+
+
+def records_in(log: bytes, before: int) -> list[Record]:
+    """The records, whose checksums are verified."""
+    records, start = [], 0
+    while start < len(log):
+        size, padding = sizes_of(int.from_bytes(log[start : start + 8], "little"))
+        record = fields(log[start + 8 : start + 8 + size])
+        data = record.get(3, b"")
+        assert isinstance(data, bytes)
+        before = before if record[1] == CHECKSUM else crc32c(data, before)
+        assert record[2] == before
+        records.append((number(record[1]), data))
+        start += 8 + size + padding
+    return records
+
+
+def write(directory: Path | str, name: int, text: bytes) -> Path:
+    path = Path(directory, f"{name:016x}-{name:016x}.wal")
+    path.write_bytes(text + bytes(64))
+    return path
+
+
+@pytest.mark.long
+@given(
+    st.lists(st.integers(0, 700), min_size=1, max_size=12),
+    st.lists(st.integers(0, 4000), max_size=12),
+)
+def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) -> None:
+    """Records that are half written are read later. The last one may look complete, as its end is zeros."""
+    entries = [entry(index, size=size) for index, size in enumerate(sizes, 1)]
+    text, checksum = segment([raft(0), *entries, (STATE, encoded({3: 1})), raft(len(sizes))], 0)
+    head = len(segment([], 0)[0])  # which a file has from the beginning
+    with tempfile.TemporaryDirectory() as directory:
+        position = Position(write(directory, 0, b"").name, 0, 0, 0)
+        collected, last = b"", 0
+        for end in (*sorted(min(head + end, len(text)) for end in ends), len(text)):
+            write(directory, 0, text[:end].ljust(len(text), b"\0"))
+            growth = grown(directory, position, last, 0)
+            position, last = growth.position, growth.last or last
+            collected += growth.records
+        assert (position.end, position.checksum, last) == (len(text), checksum, len(sizes))
+        assert is_valid(directory, position)
+        assert not grown(directory, position, last, 0).records
+    records = records_in(collected, 0)
+    assert [record for record in records if record in entries] == entries
+    assert not [kind for kind, _data in records if kind == SNAPSHOT], "etcd would look for their files"
+
+
+class Overtaken(io.FileIO):
+    """While it is read for the first time, etcd writes records, and the reader only sees the end of them."""
+
+    is_first = True
+
+    def read(self, size: int | None = -1, /) -> bytes:
+        data = super().read(size) or b""
+        if len(data) <= 8 or not Overtaken.is_first:
+            return data
+        Overtaken.is_first = False
+        return data[:100] + bytes(1000) + data[1100:]
+
+
+def test_a_record_that_is_written_while_it_is_read_is_whole(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    text, _checksum = segment([(ENTRY, encoded({1: 0, 2: 1, 3: 1, 4: b"x" * 2000})), entry(2)], 0)
+    write(tmp_path, 0, text)
+    start = beginning(str(tmp_path), 0)[0]
+    monkeypatch.setattr(growth, "open", lambda path, _mode, **_more: Overtaken(path), raising=False)
+    records = records_in(grown(str(tmp_path), start, 0, 0).records, 0)
+    assert [kind for kind, _data in records] == [CHECKSUM, METADATA, ENTRY, ENTRY]
+
+
+@pytest.mark.long
+def test_only_the_end_of_a_log_is_verified(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """That takes longer than all else, and a log with large values may have 320 MiB."""
+    write(tmp_path, 0, segment([entry(index, size=300_000) for index in (1, 2, 3)], 0)[0])
+    verify = mock.Mock(wraps=long_crc32c)
+    monkeypatch.setattr(growth, "long_crc32c", verify)
+    position, last = beginning(str(tmp_path), 0)[0], 0
+    while last < 3:
+        growth_read = grown(str(tmp_path), position, last, 0)
+        position, last = growth_read.position, max(last, growth_read.last)
+    assert verify.call_count == 1
+
+
+def test_a_log_continues_in_the_next_file(tmp_path: Path) -> None:
+    first, before = segment([entry(1), entry(2)], 0)
+    write(tmp_path, 0, first)
+    position = grown(str(tmp_path), Position(f"{0:016x}-{0:016x}.wal", 0, 0, 0), 0, 0).position
+    write(tmp_path, 3, segment([entry(3)], before)[0])
+    growth = grown(str(tmp_path), position, 2, 0)
+    assert (growth.first, growth.last, growth.position.segment) == (3, 3, f"{3:016x}-{3:016x}.wal")
+    assert records_in(growth.records, before)[-1] == entry(3)
+
+
+def read_all(directory: Path, last: int = 0, raft_index: int = 0) -> Growth:
+    position, _metadata = beginning(str(directory), raft_index)
+    return grown(str(directory), position, last, raft_index)
+
+
+def test_entries_that_a_new_leader_replaces(tmp_path: Path) -> None:
+    write(tmp_path, 0, segment([entry(1), entry(2), entry(3), entry(2, term=2)], 0)[0])
+    growth = read_all(tmp_path)
+    assert (growth.first, growth.last, growth.term) == (1, 2, 2)
+
+
+@pytest.mark.parametrize("records", [[entry(1), entry(3)], [entry(1), raft(7), entry(8)]])
+def test_missing_entries_are_noticed(tmp_path: Path, records: list[Record]) -> None:
+    write(tmp_path, 0, segment(records, 0)[0])
+    with pytest.raises(Gap):
+        read_all(tmp_path)
+
+
+def test_what_a_raft_snapshot_covers_may_be_missing(tmp_path: Path) -> None:
+    write(tmp_path, 0, segment([entry(1), raft(7), entry(8)], 0)[0])
+    assert read_all(tmp_path, 7, 7).last == 8
+
+
+def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> None:
+    text, before = segment([entry(1)], 0)
+    path = write(tmp_path, 0, text)
+    position = read_all(tmp_path).position
+    write(tmp_path, 2, segment([entry(2)], before ^ 1)[0])
+    with pytest.raises(Gap, match="does not continue"):
+        grown(str(tmp_path), position, 1, 0)
+    path.write_bytes(text[:-24] + bytes(64))
+    assert not is_valid(str(tmp_path), position)
+    path.unlink()
+    assert not is_valid(str(tmp_path), position)
+    with pytest.raises(Gap, match="was deleted"):
+        grown(str(tmp_path), position, 1, 0)
+    with pytest.raises(Gap, match="does not reach back"):
+        beginning(str(tmp_path), 0)
+
+
+def test_the_newest_raft_snapshot(tmp_path: Path) -> None:
+    assert raft_snapshot(str(tmp_path)) == ("", 0)
+    names = [f"{term:016x}-{index:016x}.snap" for term, index in ((1, 30), (2, 100), (2, 9))]
+    for name in (*names, "db", f"{3:016x}-{900:016x}.snap.broken", f"{900:016x}.snap.db"):
+        (tmp_path / name).touch()
+    assert raft_snapshot(str(tmp_path)) == (names[1], 100)
+    whole = encoded({1: crc32c(b"data", 0), 2: b"data"})
+    assert is_whole_raft_snapshot(whole)
+    assert not is_whole_raft_snapshot(whole[:-1])
+    assert not is_whole_raft_snapshot(b"")

@@ -1,0 +1,144 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The script that starts the host tool for an instance."""
+
+from __future__ import annotations
+
+import base64
+import io
+import json
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import installer, launcher
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import AwayCommand
+
+PRINTS_ARGUMENTS = "import json, sys; print(json.dumps([sys.flags.isolated, *sys.argv[1:]]))"
+
+
+@pytest.fixture(autouse=True)
+def _own_link(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(launcher, "LINK", str(tmp_path / "sbin/etcd-away"))
+
+
+def make_command(root: Path, service: str = "etcd", main: str = PRINTS_ARGUMENTS, **options: str) -> AwayCommand:
+    """Return the command of an instance, with a host tool that runs ``main``."""
+    stream = io.BytesIO()
+    with zipfile.ZipFile(stream, "w") as archive:
+        archive.writestr("__main__.py", main)
+        archive.writestr(installer.VERSION_ENTRY, str(installer.VERSION))
+    tool = installer.HostTool(str(root / "releases"), archive=base64.b64encode(stream.getvalue()).decode())
+    config_dir = root / service
+    config_dir.mkdir(exist_ok=True)
+    return AwayCommand(service, str(config_dir), {"service": service, **options}, tool)
+
+
+def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:
+    command = make_command(tmp_path)
+    command.write()
+    config_dir = str(tmp_path / "etcd")
+    (tmp_path / "json.py").write_text("raise SystemExit('a file of the caller was imported')")
+
+    def run(*words: str) -> object:
+        environment = {**os.environ, "PYTHONPATH": str(tmp_path)}
+        return json.loads(subprocess.run(words, cwd=tmp_path, env=environment, capture_output=True, check=True).stdout)
+
+    assert run(command.link, "--back") == [1, "drain", config_dir, "--called-as", "etcd-away", "--back"]
+    assert run(command.path, "--wait=5") == [1, "drain", config_dir, "--called-as", "away", "--wait=5"]
+    assert run(command.path, "--fence", "--watch") == [1, "fence", config_dir, "--watch"]
+    as_python = run(sys.executable, "-I", command.path, "--module", "server")
+    assert as_python == [1, "drain", config_dir, "--called-as", "away", "--module", "server"]
+
+
+def test_the_script_is_a_shell_script(tmp_path: Path) -> None:
+    """fapolicyd denies Python scripts that it does not trust, by their first line."""
+    command = make_command(tmp_path)
+    command.write()
+    assert Path(command.path).read_text().startswith("#!/bin/sh\n")
+
+
+def test_it_is_written_again_with_another_tool(tmp_path: Path) -> None:
+    command = make_command(tmp_path)
+    assert command.missing()
+    command.write()
+    assert not command.missing()
+    assert [oct(os.stat(path).st_mode & 0o777) for path in command.files[1:]] == ["0o755", "0o600"]
+    assert make_command(tmp_path, main="pass").missing()
+
+
+@pytest.mark.parametrize("name", ["etcd", "etcd/away", "etcd/away.json", "releases", "releases/quorum-etcd.pyz"])
+def test_what_others_can_write_is_corrected(tmp_path: Path, name: str) -> None:
+    command = make_command(tmp_path)
+    command.write()
+    (tmp_path / name).chmod(0o777)
+    assert command.missing()
+    command.write()
+    assert not command.missing()
+    assert not (tmp_path / name).stat().st_mode & 0o022
+
+
+def test_it_is_written_again_with_other_options_or_for_another_python(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """In a container, the member's settings have another syntax. Debian's next release removes python3.11."""
+    make_command(tmp_path, deployment="systemd", peers="http://etcd2:2379").write()
+    assert not make_command(tmp_path, deployment="systemd").missing(), "an observation knows no peers"
+    moved = make_command(tmp_path, deployment="podman")
+    assert moved.missing()
+    with monkeypatch.context() as context:
+        context.setattr("sys.executable", str(tmp_path / "python3.11"))
+        moved.write()
+    assert moved.missing()
+
+
+def test_it_has_the_name_of_python_that_an_upgrade_keeps(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Ansible finds /usr/bin/python3.11 first, which the distribution's next release removes."""
+    default, version = str(tmp_path / "python3"), str(tmp_path / "python3.11")
+    os.symlink(sys.executable, version)
+    monkeypatch.setattr("sys.executable", version)
+    command = make_command(tmp_path)
+    command.write()  # as long as the default is another version
+    assert not command.missing()
+    os.symlink(version, default)
+    monkeypatch.setattr(installer, "DEFAULT_PYTHON", default)
+    assert command.missing(), "one of an earlier version is corrected"
+    command.write()
+    assert not command.missing()
+    assert Path(command.path).read_text().count(f"\npython={default}\n") == 1
+
+
+def test_a_program_of_that_name_is_left_alone(tmp_path: Path) -> None:
+    link = tmp_path / "sbin/etcd-away"
+    link.parent.mkdir()
+    link.write_text("of somebody else")
+    command = make_command(tmp_path)
+    command.write()
+    assert not command.missing()
+    assert str(link) not in command.files
+    assert link.read_text() == "of somebody else"
+
+
+def test_it_comes_and_goes_with_its_instance(tmp_path: Path) -> None:
+    """Other instances keep their command and the tool."""
+    commands = {service: make_command(tmp_path, service) for service in ("etcd", "second")}
+    instances = {service: Files(str(tmp_path / service), away=command) for service, command in commands.items()}
+    for files in instances.values():
+        files.link_release("/opt/etcd/3.6.16")
+        files.write_environment({"ETCD_NAME": "a"})
+        assert not files.observed().away
+        assert files.write_away()
+        assert not files.write_away()
+        assert files.observed().away
+    instances["second"].clear()
+    assert [os.path.lexists(path) for path in (commands["second"].link, *commands["second"].files)] == [False] * 3
+    assert not commands["etcd"].missing()
+    assert Files(str(tmp_path / "second"), dry=True, away=commands["second"]).write_away()
+    assert not os.path.lexists(commands["second"].link)

@@ -1,0 +1,360 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Directories on one file system, and on two: a link to another one fails with ``EXDEV``."""
+
+from __future__ import annotations
+
+import errno
+import fcntl
+import os
+import shutil
+import subprocess
+import sys
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
+    Places,
+    carry,
+    how_far,
+    let_go,
+    locked,
+    moved_by_hand,
+    planned,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+_LINK = os.link
+_NOW = 1763964000.0  # 2025-11-24T06:00:00Z
+_ASIDE = ".aside-20251124T060000Z"
+_SEGMENT = "0000000000000000-0000000000000000.wal"
+FILES = {
+    "member/snap/db": b"keys",
+    "member/snap/0000000000000001-0000000000000002.snap": b"members",
+    "restored": b"1",
+    "fencing.json": b"{}",
+}
+EVERYTHING = {**FILES, "log": b"entries"}
+
+
+class Killed(BaseException):
+    """As SIGKILL."""
+
+
+class Machine:
+    """A member's data in ``old``. ``apart``: each directory beside it is a file system of its own."""
+
+    def __init__(self, root: Path, *, apart: bool) -> None:
+        self.root = root
+        self.apart = apart
+        self.before = self.places("old")
+        (root / "previous").mkdir()
+        for name, content in FILES.items():
+            self.write(root / "old" / name, content)
+        self.write(Path(self.before.log) / _SEGMENT, EVERYTHING["log"])
+        self.write(Path(self.before.log) / "0.tmp", b"made in advance")
+
+    @staticmethod
+    def write(path: Path, content: bytes) -> None:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+
+    def places(self, data: str, wal: str = "") -> Places:
+        return Places.of(f"{self.root}/{data}", f"{self.root}/{wal}" if wal else None)
+
+    def mount_of(self, path: str) -> str:
+        return os.path.relpath(path, self.root).partition("/")[0] if self.apart else "/"
+
+    def link(self, source: str, target: str, **_options: t.Any) -> None:
+        if self.mount_of(os.path.realpath(source)) != self.mount_of(os.path.realpath(target)):
+            raise OSError(errno.EXDEV, "Invalid cross-device link")
+        _LINK(source, target)
+
+    def problems(self, after: Places) -> list[str]:
+        return [move.problem for move in planned(self.before, after, f"{self.root}/previous")]
+
+    def carry(self, after: Places, before: Places | None = None) -> None:
+        carry(before or self.before, after, f"{self.root}/previous", Owner.current(), now=_NOW, keep=lambda: None)
+
+    def let_go(self, present: Places) -> list[str]:
+        done = let_go(present, f"{self.root}/previous", _NOW)
+        assert not (self.root / "previous" / "moves.json").exists()
+        return done
+
+    @staticmethod
+    def found(places: Places) -> dict[str, bytes]:
+        """What etcd would have there."""
+        data = {name: (Path(places.data) / name).read_bytes() for name in FILES}
+        return {**data, "log": (Path(places.log) / _SEGMENT).read_bytes()}
+
+
+TARGETS = [("new", "", 2), ("old", "ssd/wal", 1), ("new", "ssd/wal", 2), ("new", "new/wal", 2)]
+
+
+@pytest.fixture(params=[False, True], ids=["same file system", "others"])
+def machine(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
+    made = Machine(tmp_path, apart=request.param)
+    monkeypatch.setattr(_relocation, "_mount_of", made.mount_of)
+    monkeypatch.setattr(os, "link", made.link)
+    monkeypatch.setattr(os, "fsync", lambda _descriptor: None)  # slow, and no test cuts the power
+    return made
+
+
+@pytest.mark.parametrize(("data", "wal", "directories"), TARGETS)
+def test_the_data_is_in_both_places_until_the_former_one_is_let_go(
+    machine: Machine, data: str, wal: str, directories: int
+) -> None:
+    after = machine.places(data, wal)
+    assert machine.problems(after) == [""] * directories
+    machine.carry(after)
+    assert machine.found(machine.before) == machine.found(after) == EVERYTHING
+    done = machine.let_go(after)
+    assert machine.found(after) == EVERYTHING
+    assert not list(machine.root.glob("**/*.tmp"))[1:], "only the former log has files that etcd made in advance"
+    assert planned(after, after, f"{machine.root}/previous") == ()
+    if machine.apart:
+        assert len(done) == directories
+        assert all(line.endswith(_ASIDE) for line in done)
+        assert Path(f"{machine.before.log}{_ASIDE}", _SEGMENT).read_bytes() == EVERYTHING["log"]
+    else:
+        assert done == []
+        assert not Path(machine.before.log).exists()
+    machine.carry(machine.before, after)  # and back
+    machine.let_go(machine.before)
+    assert machine.found(machine.before) == EVERYTHING
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("data", "wal", "_directories"), TARGETS)
+def test_killed_anywhere(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, data: str, wal: str, _directories: int
+) -> None:
+    """The present places always have everything, although the server goes on writing there. The next run continues."""
+    after = machine.places(data, wal)
+    count = fatal = 0
+
+    def stepping(original: t.Callable[..., t.Any]) -> t.Callable[..., t.Any]:
+        def call(*args: t.Any, **options: t.Any) -> t.Any:
+            nonlocal count
+            count += 1
+            if count == fatal:
+                raise Killed
+            return original(*args, **options)
+
+        return call
+
+    for name in ("mkdir", "link", "unlink", "rmdir", "rename", "replace", "fchown"):
+        monkeypatch.setattr(os, name, stepping(getattr(os, name)))
+    expected = dict(EVERYTHING)
+    reached = 0
+    for attempt in range(1, 200):
+        present = machine.before
+        # The first run is killed, the next one is not. The user may have changed his mind.
+        for goal, killed_at in ((after, attempt), (after if attempt % 2 else machine.before, 0)):
+            count, fatal = 0, killed_at
+            try:
+                if present != goal:
+                    machine.carry(goal, present)
+                    present = goal  # etcd.env is written
+                machine.let_go(present)
+            except Killed:
+                reached = attempt
+            fatal = 0
+            assert machine.found(present) == expected, attempt
+            expected["log"] += b"+"
+            machine.write(Path(present.log) / _SEGMENT, expected["log"])
+        assert present == goal
+        if reached != attempt:
+            break
+        if present != machine.before:
+            machine.carry(machine.before, present)
+            machine.let_go(machine.before)
+        for aside in machine.root.glob(f"**/*{_ASIDE}*"):
+            shutil.rmtree(aside)
+    assert reached > 5
+
+
+@pytest.mark.parametrize(
+    ("data", "wal", "made", "problem"),
+    [
+        ("old", "ssd/wal", "ssd/wal/mine.txt", "ssd/wal/mine.txt is already there"),
+        ("new", "", "new/mine.txt", "new/mine.txt is already there"),
+        ("new", "", "new/member/snap/db", "new/member/snap/db is already there"),
+        ("old", "old/member/wal/new", "", "old/member/wal/new is inside"),
+        ("old", "ssd/wal", "ssd/wal/lost+found/file", ""),
+        ("old", "ssd/wal", "ssd/wal/.aside-20250101T000000Z/x.wal", ""),
+    ],
+)
+def test_obstacles(machine: Machine, data: str, wal: str, made: str, problem: str) -> None:
+    if made:
+        machine.write(machine.root / made, b"")
+    after = machine.places(data, wal)
+    found = "".join(machine.problems(after))
+    assert problem in found
+    assert bool(problem) == bool(found)
+    if problem:
+        with pytest.raises(DataError, match="cannot move"):
+            machine.carry(after)
+        assert not list((machine.root / "previous").iterdir())
+
+        def correct() -> None:
+            (machine.root / made).unlink()
+            machine.carry(after)
+
+        tried(
+            "module_utils/_deployment/relocation.py",
+            "Correct that, or set etcd_data_dir and wal-dir in etcd_settings to the present directories.",
+            lambda: machine.carry(after),
+            lambda: machine.carry(machine.before),
+            *[correct] * bool(made),
+        )
+
+
+def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{machine.root}/ssd", f"{machine.root}/x"))
+    assert machine.problems(machine.places("old", "ssd/wal")) == [f"no file system is mounted at {machine.root}/ssd"]
+    monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: None)
+    assert machine.problems(machine.places("old", "ssd/wal")) == [_relocation._UNREADABLE], "it may be missing"
+
+
+def test_too_little_space(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only a copy needs some."""
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: shutil._ntuple_diskusage(1 << 30, 1 << 30, 64 << 20))
+    (problem,) = machine.problems(machine.places("old", "ssd/wal"))
+    assert problem == (f"{machine.root} has 64.0 MiB free, and 128.0 MiB are needed" if machine.apart else "")
+
+
+def test_a_copy_that_differs(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A disk that returns something else."""
+    machine.apart = True
+    monkeypatch.setattr(os, "posix_fadvise", lambda descriptor, *_rest: os.pwrite(descriptor, b"X", 0))
+    with pytest.raises(DataError, match="differs from"):
+        machine.carry(machine.places("old", "ssd/wal"))
+    assert machine.found(machine.before) == EVERYTHING
+
+    def mend() -> None:
+        monkeypatch.setattr(os, "posix_fadvise", lambda *_arguments: None)
+        machine.carry(machine.places("old", "ssd/wal"))
+
+    tried(
+        "module_utils/_deployment/relocation.py",
+        "Check the disk.",
+        lambda: machine.carry(machine.places("old", "ssd/wal")),
+        mend,
+    )
+
+
+def test_data_in_use(machine: Machine) -> None:
+    with open(machine.root / "old/member/snap/db", "rb") as database:
+        fcntl.flock(database, fcntl.LOCK_EX)
+
+        def lock() -> None:
+            with locked(machine.before.data):
+                pass
+
+        def stop() -> None:
+            database.close()
+            lock()
+
+        tried("module_utils/_deployment/relocation.py", "Stop it, and run again.", lock, stop)
+
+
+# --- data that a person has moved -----------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("moves", "data", "wal", "found"),
+    [
+        ({"old": "new"}, "new", "", ("new", "")),
+        ({"old/member/wal": "ssd/wal"}, "old", "ssd/wal", ("old", "ssd/wal")),
+        ({"old/member/wal": "ssd/wal", "old": "new"}, "new", "ssd/wal", ("new", "ssd/wal")),
+        ({"old": "new"}, "new", "ssd/wal", ("new", "")),  # the log is yet to move
+        ({"old/member/snap": "new/member/snap"}, "new", "", ("new", "old/member/wal")),
+        ({}, "new", "", None),
+        ({"old": "elsewhere"}, "new", "", None),
+        ({"old/member/snap": "elsewhere"}, "new", "ssd/wal", None),
+    ],
+)
+def test_data_is_found_where_it_was_moved(
+    machine: Machine, moves: dict[str, str], data: str, wal: str, found: tuple[str, str] | None
+) -> None:
+    for source, target in moves.items():
+        (machine.root / target).parent.mkdir(parents=True, exist_ok=True)
+        (machine.root / source).rename(machine.root / target)
+    where = moved_by_hand(machine.before, machine.places(data, wal), running=False)
+    assert where == (_relocation.Found(machine.places(*found)) if found else None)
+
+
+@pytest.mark.parametrize("missing", [("/old",), None])
+def test_what_is_not_mounted_may_have_newer_data(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, missing: tuple[str, ...] | None
+) -> None:
+    monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: missing)
+    (machine.root / "old").rename(machine.root / "new")
+    found = moved_by_hand(machine.before, machine.places("new"), running=False)
+    assert found is not None
+    assert found.doubt
+
+
+def test_a_copy_of_what_a_running_server_has_open_is_older(machine: Machine) -> None:
+    """Its files were deleted after they were copied. Moved ones are still open."""
+    (machine.root / "old").rename(machine.root / "new")
+    after = machine.places("new")
+
+    def doubt(*, running: bool) -> str:
+        found = moved_by_hand(machine.before, after, running=running)
+        assert found is not None
+        return found.doubt
+
+    assert "deleted" in doubt(running=True)
+    server = "import fcntl, sys; files = [open(name, 'r+b') for name in sys.argv[1:]]; fcntl.flock(files[0], 2); "
+    server += "fcntl.lockf(files[1], 2); print(flush=True); sys.stdin.read()"
+    files = [f"{after.data}/member/snap/db", f"{after.log}/{_SEGMENT}"]
+    arguments = [sys.executable, "-c", server, *files]
+    with subprocess.Popen(arguments, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        assert process.stdout is not None
+        process.stdout.readline()
+        assert (doubt(running=True), bool(doubt(running=False))) == ("", True)
+        process.communicate()
+
+
+@pytest.mark.parametrize(("ends", "text"), [((5, 5), "a copy of it, which may go"), ((5, 9), "newer data")])
+def test_a_copy_beside_the_data(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, ends: tuple[int, int], text: str
+) -> None:
+    after = machine.places("new")
+    shutil.copytree(machine.before.data, after.data)
+    monkeypatch.setattr(_relocation, "identity", lambda _log: ("a1", "cc"))
+    lasts = {machine.before.log: (2, ends[0]), after.log: (2, ends[1])}
+    monkeypatch.setattr(_relocation, "last_entry", lambda log: lasts[log])
+    assert all(text in problem for problem in machine.problems(after))
+    monkeypatch.setattr(_relocation, "identity", lambda log: (log, "cc"))
+    assert all("is already there" in problem for problem in machine.problems(after))
+
+
+def test_how_far_a_copy_is(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Also with a file that is not whole yet, and no more than once the former directories are let go."""
+    previous, after = f"{machine.root}/previous", machine.places("new")
+    seen: list[str] = []
+    monkeypatch.setattr(_relocation, "_BLOCK", 1)
+    assert how_far(previous) == ""
+    carry(
+        machine.before,
+        after,
+        previous,
+        Owner.current(),
+        now=_NOW,
+        keep=lambda: seen.append(how_far(previous)),
+    )
+    size = len(EVERYTHING["log"]) + sum(len(FILES[name]) for name in FILES if name.startswith("member"))
+    assert how_far(previous) == (f"{size} B of {size} B" if machine.apart else "")
+    assert len(set(seen)) > 3 if machine.apart else not seen
+    machine.let_go(after)
+    assert how_far(previous) == ""

@@ -1,0 +1,551 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import shutil
+import socket
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq as _dnsmasq
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import (
+    Dnsmasq,
+    Result,
+    conflicting_address,
+    refuse_lost_members,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+RECORDS = "srv-host=_etcd-client._tcp.example.com,etcd1.example.com,2379\n"
+FILE = "/etc/dnsmasq.d/quorum-etcd.conf"
+THEIRS = {"README": "# More files\n", "lan.conf": "dhcp-range=192.0.2.10,192.0.2.20\n"}
+# No real process has such an ID.
+PID = 5_000_000
+# As Debian's package and that of Red Hat start it.
+DEBIAN = ("-x", "/run/dnsmasq/dnsmasq.pid", "-u", "dnsmasq", "-7", "/etc/dnsmasq.d,.dpkg-dist,.dpkg-new")
+RED_HAT = "# a comment\nconf-dir=/etc/dnsmasq.d,.rpmnew,.rpmsave  # more\n"
+ANY = "00000000:0035"
+
+
+@pytest.fixture(autouse=True)
+def waiting_at(monkeypatch: pytest.MonkeyPatch) -> list[set[str]]:
+    """The addresses at which queries waited, for each restart. Ports of this machine are not used."""
+    addresses: list[set[str]] = []
+
+    def queries_wait(given: t.Iterable[str], port: int) -> t.ContextManager[None]:
+        addresses.append(set(given))
+        return contextlib.nullcontext()
+
+    monkeypatch.setattr(_dnsmasq, "queries_wait", queries_wait)
+    return addresses
+
+
+class Killed(BaseException):
+    """What a run that is killed looks like from inside."""
+
+
+@dataclasses.dataclass
+class Unit:
+    """A service as systemd shows it."""
+
+    pid: int = 0
+    enabled: bool = False
+    state: str = "inactive"
+
+
+class Host:
+    """A host's files under a directory, with a systemd and a dnsmasq that reads ``/etc/dnsmasq.d``."""
+
+    def __init__(self, root: Path) -> None:
+        self.root = root
+        self.units: dict[str, Unit] = {}
+        self.arguments: t.Sequence[str] = DEBIAN
+        self.restarts = 0
+        self.pids = 0
+        self.now = 0.0
+        for name in ("tcp", "tcp6", "udp", "udp6"):
+            self.write(f"/proc/net/{name}", "  sl  local_address rem_address   st\n")
+        for name, text in THEIRS.items():
+            self.write(f"/etc/dnsmasq.d/{name}", text)
+        self.path("/run/systemd/system").mkdir(parents=True)
+        self.path("/etc/systemd/system").mkdir(parents=True)
+
+    def path(self, path: str) -> Path:
+        return self.root / path.lstrip("/")
+
+    def write(self, path: str, text: str) -> None:
+        self.path(path).parent.mkdir(parents=True, exist_ok=True)
+        self.path(path).write_text(text)
+
+    def process(
+        self, program: str, group: str, *arguments: str, address: str = ANY, table: str = "tcp", state: str = "0A"
+    ) -> int:
+        """A process that listens at an address, as /proc shows it; without an address it does not."""
+        self.pids += 1
+        pid = PID + self.pids
+        self.write(f"/proc/{pid}/cgroup", f"9:name=systemd:/\n0::{group}\n")
+        self.write(f"/proc/{pid}/cmdline", "\0".join((program, *arguments, "")))
+        self.path(f"/proc/{pid}/exe").symlink_to(program)
+        self.path(f"/proc/{pid}/fd").mkdir()
+        self.path(f"/proc/{pid}/fd/4").symlink_to(f"socket:[{pid}]")
+        if address:
+            with self.path(f"/proc/net/{table}").open("a") as stream:
+                stream.write(f"   0: {address} 00000000:0000 {state} 00000000:00000000 00:00000000 0 0 0 {pid} 1\n")
+        return pid
+
+    def serve(self, unit: str = "dnsmasq", *, enabled: bool = True) -> None:
+        """Start a dnsmasq as a service, with what its directory says now."""
+        text = self.configuration()
+        address = "" if "port=0" in text else "00000000:14E9" if "port=5353" in text else ANY
+        pid = self.process("/usr/sbin/dnsmasq", f"/system.slice/{unit}.service", *self.arguments, address=address)
+        self.units[unit] = Unit(pid, enabled, "active")
+
+    def stop(self, unit: str = "dnsmasq") -> None:
+        if self.units[unit].pid:
+            shutil.rmtree(self.path(f"/proc/{self.units[unit].pid}"))
+        self.units[unit] = Unit(0, self.units[unit].enabled)
+
+    def configuration(self) -> str:
+        directory = self.path("/etc/dnsmasq.d")
+        files = [path for path in sorted(directory.iterdir()) if not path.name.startswith(".")]
+        return "".join(path.read_text() for path in files)
+
+    @property
+    def files(self) -> dict[str, str]:
+        return {path.name: path.read_text() for path in self.path("/etc/dnsmasq.d").iterdir()}
+
+    def run(self, args: list[str], **more: t.Any) -> tuple[int, str, str]:
+        if args[-1] == "--test":
+            assert args[0] == "/usr/sbin/dnsmasq"
+            alone = args[1].partition(f"--conf-file={self.root}")[2]
+            assert alone or args[1:-1] == [*self.arguments]
+            bad = "no-such-option" in (self.path(alone).read_text() if alone else self.configuration())
+            return (1, "", "\ndnsmasq: bad option at line 1 of x\n") if bad else (0, "", "syntax check OK.")
+        if args[0] == "journalctl":
+            return 0, "FAILED to start up\nfailed to create listening socket\n", ""
+        verb, unit = args[1], args[-1].replace(".service", "")
+        if verb in ("start", "restart"):
+            self.restarts += 1
+            self.stop(unit)
+            if "listen-address=192.0.2.9" in self.configuration():
+                self.units[unit].state = "failed"
+            else:
+                self.serve(unit, enabled=self.units[unit].enabled)
+        shown = self.units.get(unit, Unit())
+        enabled = "enabled" if shown.enabled else "disabled"
+        return 0, f"LoadState=loaded\nActiveState={shown.state}\nMainPID={shown.pid}\nUnitFileState={enabled}\n", ""
+
+    def monotonic(self) -> float:
+        return self.now
+
+    def time(self) -> float:
+        return self.now
+
+    def sleep(self, seconds: float) -> None:
+        self.now += seconds
+
+    def dnsmasq(self, service: str = "dnsmasq") -> Dnsmasq:
+        return Dnsmasq(self.run, service, root=str(self.root))
+
+
+@pytest.fixture
+def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
+    host = Host(tmp_path)
+    monkeypatch.setattr(_dnsmasq, "time", host)
+    return host
+
+
+def test_a_dnsmasq_that_serves_gets_the_records_and_keeps_its_own(host: Host, waiting_at: list[set[str]]) -> None:
+    host.serve()
+    planned = host.dnsmasq().add(RECORDS, check_mode=True)
+    assert (planned.changed, planned.units, host.files, host.restarts) == (True, ("dnsmasq",), THEIRS, 0)
+    done = host.dnsmasq().add(RECORDS)
+    assert done == planned
+    assert (done.path, done.before, done.after) == (str(host.path(FILE)), "", RECORDS)
+    assert (host.files, host.restarts) == ({**THEIRS, "quorum-etcd.conf": RECORDS}, 1)
+    assert not host.dnsmasq().add(RECORDS).changed
+    assert host.restarts == 1
+    assert waiting_at == [{"0.0.0.0"}]
+
+
+def test_only_the_records_are_removed_again(host: Host) -> None:
+    host.serve()
+    host.dnsmasq().add(RECORDS)
+    assert host.dnsmasq().remove(check_mode=True).changed
+    assert host.restarts == 1
+    done = host.dnsmasq().remove()
+    assert (done.changed, done.own, done.units) == (True, False, ("dnsmasq",))
+    assert (host.files, host.restarts, host.units["dnsmasq"].state) == (THEIRS, 2, "active")
+    assert not host.dnsmasq().remove().changed
+    host.dnsmasq().add(RECORDS)
+    host.stop()
+    assert host.dnsmasq().remove().changed
+    assert (host.files, host.units["dnsmasq"].state) == (THEIRS, "inactive")
+
+
+def test_without_its_directory_nothing_is_removed(host: Host) -> None:
+    shutil.rmtree(host.path("/etc/dnsmasq.d"))
+    assert host.dnsmasq().remove() == Result()
+    assert not host.path("/etc/dnsmasq.d").exists()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "config", "name"),
+    [
+        (DEBIAN, "", "dnsmasq.d/quorum-etcd.conf"),
+        ((), RED_HAT, "dnsmasq.d/quorum-etcd.conf"),
+        (("--conf-file=/etc/other.conf", "--conf-dir=/etc/masq/,*.cfg"), RED_HAT, "masq/quorum-etcd.cfg"),
+        (("-C", "/etc/dnsmasq.conf", "-k"), "conf-dir = /etc/masq\n", "masq/quorum-etcd.conf"),
+        ((), "#conf-dir=/etc/masq\nconf-dir=/etc/gone\n", ""),
+        ((), "", ""),
+    ],
+)
+def test_the_directory_that_it_reads(host: Host, arguments: t.Sequence[str], config: str, name: str) -> None:
+    host.arguments = arguments
+    host.write("/etc/dnsmasq.conf", config)
+    host.path("/etc/masq").mkdir()
+    host.serve()
+    if name:
+        assert host.dnsmasq().add(RECORDS).path == str(host.path("/etc") / name)
+    else:
+        shutil.rmtree(host.path("/etc/dnsmasq.d"))
+
+        def create() -> Result:
+            host.path("/etc/dnsmasq.d").mkdir()
+            host.write("/etc/dnsmasq.conf", f"{config}conf-dir=/etc/dnsmasq.d,*.conf\n")
+            return host.dnsmasq().add(RECORDS)
+
+        tried(
+            "module_utils/_discovery/dns/dnsmasq.py",
+            "Create /etc/dnsmasq.d, add conf-dir=/etc/dnsmasq.d,*.conf to its configuration, and run again.",
+            lambda: host.dnsmasq().add(RECORDS),
+            create,
+        )
+
+
+@pytest.mark.parametrize(
+    ("text", "restarts", "problem"),
+    [
+        ("no-such-option\n", 0, "not start with this configuration: dnsmasq: bad option at line 1 of x. It has its"),
+        ("listen-address=192.0.2.9\n", 2, "does not start: failed to create listening socket; FAILED to start up."),
+        ("port=5353\n", 2, "dnsmasq.service does not serve: "),
+    ],
+)
+@pytest.mark.parametrize("before", ["", RECORDS])
+def test_what_dnsmasq_does_not_start_with_is_taken_back(
+    host: Host, text: str, restarts: int, problem: str, before: str
+) -> None:
+    host.serve()
+    if before:
+        host.dnsmasq().add(before)
+    files, previous = host.files, host.restarts
+    with pytest.raises(Refused) as caught:
+        host.dnsmasq().add(text)
+    assert problem in caught.value.message
+    assert (host.files, host.restarts - previous, host.units["dnsmasq"].state) == (files, restarts, "active")
+    assert not host.dnsmasq().add(before).changed or not before
+
+
+def test_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
+    host.serve()
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Correct the variable that sets `no-such-option`.",
+        lambda: host.dnsmasq().add("no-such-option\n"),
+        lambda: host.dnsmasq().add(RECORDS),
+    )
+    host.write("/etc/dnsmasq.d/lan.conf", "no-such-option\n")
+
+    def correct() -> Result:
+        host.write("/etc/dnsmasq.d/lan.conf", "")
+        return host.dnsmasq().add(2 * RECORDS)
+
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Correct the reported line.",
+        lambda: host.dnsmasq().add(2 * RECORDS),
+        correct,
+    )
+
+
+def test_no_dnsmasq_can_read_what_it_would_reject(host: Host) -> None:
+    """The machine may restart at any moment."""
+    host.serve()
+    run = host.run
+    read: list[str] = []
+    restarts_before: list[int] = []
+
+    def reading(args: list[str], **more: t.Any) -> tuple[int, str, str]:
+        read.append(host.configuration())
+        return run(args, **more)
+
+    host.run = reading  # type: ignore[method-assign]
+    with pytest.raises(Refused):
+        host.dnsmasq().add("no-such-option\n", accepted=pytest.fail)
+    assert not [text for text in read if "no-such-option" in text]
+    host.dnsmasq().add(RECORDS, accepted=lambda: restarts_before.append(host.restarts))
+    assert (restarts_before, host.restarts) == ([0], 1)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("killed", [RECORDS, "no-such-option\n", "port=5353\n", "listen-address=192.0.2.9\n", ""])
+def test_a_run_killed_anywhere_is_finished_by_the_next(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, killed: str
+) -> None:
+    monkeypatch.setattr(os, "fsync", bool)
+    monkeypatch.setattr(dnsmasq, "_STARTS_WITHIN", 0.3)
+    previous = "txt-record=example.com,previous\n"
+    for allowed in range(100):
+        host = Host(tmp_path / str(allowed))
+        host.serve()
+        host.dnsmasq().add(previous)
+        with monkeypatch.context() as patch:
+            left = [allowed]
+
+            def step(real: t.Callable[..., t.Any], left: list[int] = left) -> t.Callable[..., t.Any]:  # pylint: disable=dangerous-default-value
+                def call(*args: t.Any, **more: t.Any) -> t.Any:
+                    if more:  # the fake host removes a process
+                        return real(*args, **more)
+                    if not left[0]:
+                        raise Killed
+                    left[0] -= 1
+                    return real(*args)
+
+                return call
+
+            patch.setattr(os, "replace", step(os.replace))
+            patch.setattr(os, "unlink", step(os.unlink))
+            patch.setattr(host, "run", step(host.run))
+            try:
+                host.dnsmasq().add(killed) if killed else host.dnsmasq().remove()
+                done = True
+            except Refused:
+                done = True
+            except Killed:
+                done = False
+        host.dnsmasq().add(RECORDS)
+        read = {name: text for name, text in host.files.items() if not name.startswith(".")}
+        assert read == {**THEIRS, "quorum-etcd.conf": RECORDS}
+        assert host.units["dnsmasq"].state == "active"
+        restarts = host.restarts
+        assert not host.dnsmasq().add(RECORDS).changed
+        assert host.restarts == restarts
+        if done:
+            break
+    assert allowed > 5
+    assert done
+
+
+def test_an_enabled_service_that_does_not_run_is_started(host: Host) -> None:
+    host.units["dnsmasq"] = Unit(enabled=True, state="failed")
+    assert host.dnsmasq().add(RECORDS, check_mode=True) == Result(changed=True, units=("dnsmasq",))
+    assert host.restarts == 0
+    assert host.dnsmasq().add(RECORDS).units == ("dnsmasq",)
+    assert host.units["dnsmasq"].state == "active"
+    host.stop()
+    host.write("/etc/dnsmasq.d/lan.conf", "listen-address=192.0.2.9\n")
+    with pytest.raises(ServiceError, match=r"dnsmasq\.service does not start: failed to create listening socket"):
+        host.dnsmasq().add(RECORDS)
+
+    def correct() -> Result:
+        host.write("/etc/dnsmasq.d/lan.conf", "")
+        return host.dnsmasq().add(RECORDS)
+
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Check `systemctl status dnsmasq`.",
+        lambda: host.dnsmasq().add(RECORDS),
+        correct,
+    )
+
+
+def test_where_none_serves_there_is_nothing_to_add_to(host: Host) -> None:
+    assert host.dnsmasq().add(RECORDS) == Result()
+    host.units["dnsmasq"] = Unit(enabled=False)  # installed and disabled
+    assert host.dnsmasq().add(RECORDS) == Result()
+    assert host.files == THEIRS
+
+
+def test_the_role_s_own_service_is_left_to_it(host: Host) -> None:
+    host.write("/etc/systemd/system/dnsmasq.service", "[Service]\nEnvironment=QUORUM_CONFIG_DIGEST=1\n")
+    host.arguments = ("--conf-file=/etc/dnsmasq-etcd.conf",)
+    host.serve()
+    assert host.dnsmasq().add(RECORDS) == Result(own=True)
+    assert host.dnsmasq().remove() == Result(own=True)
+
+
+@pytest.mark.parametrize("unit", ["written by hand", "masked", "without DNS"])
+def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
+    place = host.path("/etc/systemd/system/dnsmasq.service")
+    if unit == "masked":
+        place.symlink_to("/dev/null")
+    elif unit == "written by hand":
+        place.write_text("[Service]\nExecStart=/usr/sbin/dnsmasq\n")
+    else:
+        host.write("/etc/dnsmasq.d/lan.conf", "port=0\n")
+        host.serve()
+
+    def configure() -> Result:
+        place.unlink(missing_ok=True)
+        host.write("/etc/dnsmasq.d/lan.conf", "")
+        host.serve()
+        return host.dnsmasq().add(RECORDS)
+
+    with pytest.raises(Refused, match=r"has a dnsmasq\.service that the role did not install"):
+        host.dnsmasq().add(RECORDS)
+    assert host.dnsmasq().remove() == Result()
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Configure it to use this port, or set dnsmasq_service to another name to install a second one.",
+        lambda: host.dnsmasq().add(RECORDS),
+        lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
+        configure,
+    )
+
+
+@pytest.mark.parametrize(
+    ("program", "group", "address", "problem"),
+    [
+        (
+            "/usr/sbin/dnsmasq",
+            "/system.slice/libvirtd.service",
+            "017AA8C0:0035",
+            "192.168.122.1, port 53, which is in use by dnsmasq (libvirtd.",
+        ),
+        ("/usr/sbin/dnsmasq", "/system.slice/docker-a.scope", ANY, "0.0.0.0, port 53, which is in use by dnsmasq."),
+        (
+            "/usr/sbin/named",
+            "/system.slice/named.service",
+            "0100007F:0035",
+            "127.0.0.1, port 53, which is in use by named (named.service)",
+        ),
+        ("/lib/systemd/systemd-resolved", "/system.slice/systemd-resolved.service", "3500007F:0035", ""),
+        ("/usr/bin/other", "/system.slice/other.service", "00000000:0050", ""),
+    ],
+)
+def test_servers_of_other_programs_are_left_alone(
+    host: Host, program: str, group: str, address: str, problem: str
+) -> None:
+    host.units["libvirtd"] = Unit(PID, enabled=True, state="active")
+    host.process(program, group, address=address)
+    if problem:
+        with pytest.raises(Refused) as caught:
+            host.dnsmasq().add(RECORDS)
+        assert f"dnsmasq cannot listen on {problem}" in caught.value.message
+    else:
+        assert host.dnsmasq().add(RECORDS) == Result()
+    assert host.restarts == 0
+
+
+def test_a_port_that_another_program_uses(host: Host, tmp_path: Path) -> None:
+    pids = [host.process("/usr/sbin/named", "/system.slice/named.service", address="017AA8C0:0035")]
+
+    def stop() -> Result:
+        shutil.rmtree(host.path(f"/proc/{pids.pop()}"))
+        return host.dnsmasq().add(RECORDS)
+
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Stop that program, or set dnsmasq_listen_addresses to other addresses.",
+        lambda: host.dnsmasq().add(RECORDS),
+        lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
+        stop,
+    )
+    pids.append(host.process("/usr/sbin/named", "/system.slice/named.service"))
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "Stop that program, or use another host for DNS.",
+        lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
+        lambda: Host(tmp_path / "other").dnsmasq().add(RECORDS, ["192.0.2.1"]),
+        stop,
+    )
+
+
+@pytest.mark.parametrize(
+    ("address", "listen", "is_taken"),
+    [
+        ("0.0.0.0", ["192.0.2.1"], True),
+        ("192.0.2.1", ["192.0.2.1"], True),
+        ("192.0.2.2", ["192.0.2.1"], False),
+        ("192.0.2.2", [], True),
+        ("2001:db8::1", ["2001:DB8:0::1"], True),
+        ("127.0.0.1", ["192.0.2.1"], True),
+        ("127.0.0.53", [], False),
+        ("::1", [], True),
+    ],
+)
+def test_addresses_that_a_new_one_needs(address: str, listen: t.Sequence[str], is_taken: bool) -> None:
+    assert conflicting_address([address], listen) == (address if is_taken else "")
+
+
+@pytest.fixture
+def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
+    """A port that answers as little as one behind a firewall: its queue is full."""
+    monkeypatch.setattr(dnsmasq, "_CONNECT_LIMIT", 0.2)
+    with contextlib.ExitStack() as stack:
+        server = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
+        for __ in range(4):
+            client = stack.enter_context(socket.socket())
+            client.setblocking(False)
+            client.connect_ex(server.getsockname())
+        yield server.getsockname()[1]
+
+
+def records(*servers: tuple[str, str, int]) -> str:
+    """A cluster's records: the name, domain and port of each member."""
+    return "".join(
+        f"srv-host=_etcd-server-ssl._tcp.{domain},{name}.{domain},{port}\nhost-record={name}.{domain},127.0.0.1\n"
+        for name, domain, port in servers
+    )
+
+
+def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -> None:
+    other, own = records(("n1", "a.example.com", silent_port)), RECORDS
+    with pytest.raises(Refused, match=r"may be running .*: n1\.a\.example\.com \(timed out\)"):
+        refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf")
+    tried(
+        "module_utils/_discovery/dns/dnsmasq.py",
+        "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records. "
+        "If they are gone for good, remove the lines with their names from /etc/dnsmasq-etcd.conf.",
+        lambda: refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf"),
+        lambda: refuse_lost_members("", own, ""),
+        lambda: refuse_lost_members(other, own + other, ""),
+        lambda: refuse_lost_members("".join(line for line in other.splitlines(True) if "n1." not in line), own, ""),
+    )
+    with socket.create_server(("127.0.0.1", 0)) as stopped:
+        port = stopped.getsockname()[1]
+    refuse_lost_members(records(("n1", "a.example.com", port)), own, "")
+
+
+def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as member:
+        other = records(("n1", "a.example.com", member.getsockname()[1]))
+
+        def stop() -> None:
+            member.close()
+            refuse_lost_members(other, RECORDS, "")
+
+        tried(
+            "module_utils/_discovery/dns/dnsmasq.py",
+            "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records. "
+            "Otherwise, stop these members first.",
+            lambda: refuse_lost_members(other, RECORDS, ""),
+            lambda: refuse_lost_members("", RECORDS, ""),
+            lambda: refuse_lost_members(other, RECORDS + other, ""),
+            stop,
+        )
+
+
+def test_a_silent_member_that_was_removed_from_its_cluster_can_go(silent_port: int) -> None:
+    left, dead = ("n1", "a.example.com", 2380), ("n2", "a.example.com", silent_port)
+    refuse_lost_members(records(left, dead), records(left), "")
+    refuse_lost_members(records(dead), records(("n3", "a.example.com", 2380)).replace("127.0.0.1", "127.0.0.3"), "")

@@ -1,0 +1,371 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import (
+    Expected,
+    ObservedDomain,
+    ObservedResolver,
+    ResolvedHost,
+    SrvRecord,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import (
+    AdvertisedHost,
+    Verdict,
+    first,
+    split_url,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+DOMAIN = "example.com"
+ANSWERS = ObservedResolver("192.0.2.53", 53, answered=True)
+
+
+def srv(name: str, port: int = 2380, service: str = "etcd-server") -> SrvRecord:
+    return SrvRecord(service, f"{name}.{DOMAIN}", port, ttl=300)
+
+
+def host(name: str, *dns: str, system: t.Sequence[str] | None = None, **more: t.Any) -> ResolvedHost:
+    return ResolvedHost(f"{name}.{DOMAIN}", dns, 300, system=None if system is None else tuple(system), **more)
+
+
+def member(name: str, **more: t.Any) -> Expected:
+    return Expected(name, f"{name}.{DOMAIN}", **more)
+
+
+def domain(records: t.Sequence[SrvRecord], hosts: t.Sequence[ResolvedHost], **more: t.Any) -> ObservedDomain:
+    return ObservedDomain(DOMAIN, records=tuple(records), hosts=tuple(hosts), **{"resolvers": (ANSWERS,), **more})
+
+
+RECORDS = [srv("n1"), srv("n2"), srv("n3")]
+HOSTS = [host("n1", "192.0.2.1"), host("n2", "192.0.2.2"), host("n3", "192.0.2.3", "2001:db8::3")]
+THREE = [member("n1"), member("n2"), member("n3")]
+WELL = domain(RECORDS, HOSTS)
+
+
+def errors(verdict: Verdict) -> dict[str, t.Any]:
+    """What the verdict finds wrong, by kind."""
+    kinds = ("missing", "surplus", "wrong_port", "wrong_scheme", "wrong_addresses", "unresolved", "mixed")
+    return {kind: getattr(verdict, kind) for kind in kinds if getattr(verdict, kind)}
+
+
+def test_healthy_cluster() -> None:
+    verdict = Verdict(WELL, THREE, AdvertisedHost("http://192.0.2.2:2380", ("192.0.2.2",)))
+    assert verdict.ok
+    assert verdict.notes == []
+    assert errors(verdict) == {}
+    assert verdict.peer_urls == [f"http://n{number}.example.com:2380" for number in (1, 2, 3)]
+    assert verdict.client_urls == []
+    assert verdict.own_peer_url == "http://n2.example.com:2380"
+
+
+def test_nothing_expected_nothing_compared() -> None:
+    assert Verdict(WELL).ok
+
+
+@pytest.mark.parametrize(
+    ("records", "hosts", "expected", "found", "reported"),
+    [
+        (
+            RECORDS[:2],
+            HOSTS,
+            THREE,
+            {"missing": ["n3"]},
+            ["n3 is missing: _etcd-server._tcp.example.com has no record for n3.example.com, port 2380."],
+        ),
+        (
+            RECORDS,
+            HOSTS,
+            THREE[:2],
+            {"surplus": ["http://n3.example.com:2380"]},
+            [
+                (
+                    "_etcd-server._tcp.example.com has a record for n3.example.com, port 2380, "
+                    "which is not an expected member."
+                )
+            ],
+        ),
+        (
+            [*RECORDS[:2], srv("n3", 2390)],
+            HOSTS,
+            THREE,
+            {"wrong_port": ["http://n3.example.com:2390"]},
+            ["n3 has port 2390 in _etcd-server._tcp.example.com instead of 2380."],
+        ),
+        (
+            [*RECORDS, srv("n3", 2390)],
+            HOSTS,
+            THREE,
+            {"surplus": ["http://n3.example.com:2390"]},
+            [
+                (
+                    "_etcd-server._tcp.example.com has a record for n3.example.com, port 2390, "
+                    "which is not an expected member."
+                )
+            ],
+        ),
+        (
+            [*RECORDS[:2], srv("n3", service="etcd-server-ssl")],
+            HOSTS,
+            THREE,
+            {"wrong_scheme": ["https://n3.example.com:2380"], "mixed": True},
+            [
+                (
+                    "There are records for both https and http. etcd combines them, and such servers cannot form a "
+                    "cluster."
+                ),
+                "n3 has its record in _etcd-server-ssl._tcp.example.com, which means https, but it uses http.",
+            ],
+        ),
+        (
+            RECORDS,
+            HOSTS[:2],
+            THREE,
+            {"unresolved": ["n3.example.com"]},
+            ["n3.example.com has no address, so etcd would silently ignore it."],
+        ),
+        (
+            RECORDS,
+            [*HOSTS[:2], host("n3", "192.0.2.3", system=(), system_problem="Name or service not known")],
+            THREE,
+            {"unresolved": ["n3.example.com"]},
+            [
+                (
+                    "n3.example.com has no address on this host (Name or service not known; DNS has 192.0.2.3), "
+                    "so etcd would silently ignore it."
+                )
+            ],
+        ),
+        (
+            RECORDS,
+            HOSTS,
+            [*THREE[:2], member("n3", addresses=("192.0.2.4",))],
+            {"wrong_addresses": ["n3"]},
+            ["n3: n3.example.com resolves to 192.0.2.3, 2001:db8::3 instead of 192.0.2.4."],
+        ),
+        (
+            RECORDS,
+            [*HOSTS[:2], host("n3", "192.0.2.3", system=["192.0.2.9"])],
+            [*THREE[:2], member("n3", addresses=("192.0.2.3",))],
+            {"wrong_addresses": ["n3"]},
+            ["n3: n3.example.com resolves to 192.0.2.9 on this host instead of 192.0.2.3."],
+        ),
+        (
+            RECORDS,
+            [*HOSTS[:2], host("n3", "192.0.2.2")],
+            THREE,
+            {},
+            ["n2.example.com, n3.example.com resolve to the same address and port: 192.0.2.2, 2380."],
+        ),
+        (
+            [],
+            [],
+            [],
+            {},
+            ["There is no record of _etcd-server-ssl._tcp.example.com nor _etcd-server._tcp.example.com."],
+        ),
+        (
+            [*RECORDS, srv("n1", 2379, "etcd-client"), srv("n2", 2379, "etcd-client-ssl")],
+            HOSTS,
+            [member(one.name, client_port=2379) for one in THREE],
+            {"missing": ["n3"], "wrong_scheme": ["https://n2.example.com:2379"]},
+            [
+                "n2 has its record in _etcd-client-ssl._tcp.example.com, which means https, but it uses http.",
+                "n3 is missing: _etcd-client._tcp.example.com has no record for n3.example.com, port 2379.",
+            ],
+        ),
+        (
+            [*RECORDS, srv("gone", 2379, "etcd-client")],
+            HOSTS,
+            THREE,
+            {"unresolved": ["gone.example.com"]},
+            ["gone.example.com has no address."],
+        ),
+    ],
+)
+def test_what_is_wrong(
+    records: t.Sequence[SrvRecord],
+    hosts: t.Sequence[ResolvedHost],
+    expected: t.Sequence[Expected],
+    found: dict[str, t.Any],
+    reported: t.Sequence[str],
+) -> None:
+    verdict = Verdict(domain(records, hosts), expected)
+    assert errors(verdict) == found
+    assert list(verdict.problems) == list(reported)
+    assert not verdict.ok
+
+
+def test_members_may_share_a_host() -> None:
+    records = [srv("n1", 2380), srv("n1", 2390)]
+    both = [Expected("a", "n1.example.com", 2380), Expected("b", "n1.example.com", 2390)]
+    assert Verdict(domain(records, HOSTS), both).problems == []
+    moved = Verdict(domain([srv("n1", 2380), srv("n1", 2400)], HOSTS), both)
+    assert moved.problems == ["b has port 2400 in _etcd-server._tcp.example.com instead of 2390."]
+
+
+def test_the_spelling_of_servers_counts() -> None:
+    """IDs are drawn from it; nothing follows from that of clients."""
+    records = [srv("N1", 2380), srv("N1", 2379, "etcd-client")]
+    verdict = Verdict(domain(records, HOSTS), [Expected("a", "n1.example.com", 2380, client_port=2379)])
+    (problem,) = verdict.problems
+    assert problem == (
+        "The record of a has the host name N1.example.com instead of n1.example.com. This matters, as etcd derives IDs "
+        "from it."
+    )
+
+
+@pytest.mark.parametrize(
+    ("dns", "system", "own", "wrong"),
+    [
+        pytest.param("192.0.2.1", "127.0.1.1", "n1", [], id="debian"),
+        pytest.param("192.0.2.9", "127.0.1.1", "n1", ["n1"], id="debian, wrong in DNS"),
+        pytest.param("192.0.2.1", "127.0.1.1", "n2", ["n1"], id="another's"),
+        pytest.param("192.0.2.1", "192.0.2.9", "n1", ["n1"], id="no loopback"),
+    ],
+)
+def test_a_host_may_have_its_own_name_for_itself(dns: str, system: str, own: str, wrong: list[str]) -> None:
+    expected = [Expected("n1", "n1.example.com", addresses=("192.0.2.1",)), Expected("n2", "n2.example.com")]
+    hosts = [host("n1", dns, system=[system]), host("n2", "192.0.2.2")]
+    me = AdvertisedHost(f"http://{own}.example.com:2380", (system if own == "n1" else "192.0.2.2",))
+    verdict = Verdict(domain([srv("n1"), srv("n2")], hosts), expected, me)
+    assert list(verdict.wrong_addresses) == wrong
+    assert verdict.ok == (not wrong)
+
+
+def test_what_does_not_resolve_is_no_member_for_etcd() -> None:
+    verdict = Verdict(domain(RECORDS, HOSTS[:2]))
+    assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
+
+
+def test_the_hosts_own_view_counts() -> None:
+    """DNS knows n3, this host does not; DNS does not know n2, this host does."""
+    hosts = [HOSTS[0], host("n2", system=["192.0.2.2"]), host("n3", "192.0.2.3", system=())]
+    verdict = Verdict(domain(RECORDS, hosts))
+    assert verdict.peer_urls == ["http://n1.example.com:2380", "http://n2.example.com:2380"]
+    assert verdict.unresolved == ["n3.example.com"]
+    assert verdict.notes == ["n2.example.com only resolves on this host, to 192.0.2.2, but not in DNS."]
+
+
+@pytest.mark.parametrize(
+    ("observed", "note"),
+    [
+        (
+            host("n1", "192.0.2.1", system=["127.0.1.1"]),
+            "n1.example.com resolves to 127.0.1.1 on this host, but to 192.0.2.1 in DNS. Check /etc/hosts.",
+        ),
+        (
+            host("n1", "192.0.2.1", aliases=("real.example.com",)),
+            "n1.example.com is an alias of real.example.com, which is not allowed for targets of SRV records.",
+        ),
+        (
+            host("n1", "192.0.2.1", "192.0.2.11", "2001:db8::1"),
+            (
+                "n1.example.com has several addresses, 192.0.2.1, 192.0.2.11. "
+                "A member only finds itself by the first one, so their order matters."
+            ),
+        ),
+    ],
+)
+def test_what_should_be_known(observed: ResolvedHost, note: str) -> None:
+    verdict = Verdict(domain(RECORDS, [observed, *HOSTS[1:]]), THREE)
+    assert verdict.ok
+    assert verdict.notes == [note]
+
+
+@pytest.mark.parametrize(
+    ("url", "addresses", "reported"),
+    [
+        ("http://192.0.2.9:2380", ["192.0.2.9"], "advertises http://192.0.2.9:2380, which is 192.0.2.9, port 2380"),
+        ("http://n1.example.com:2390", ["192.0.2.1"], "n1.example.com is 192.0.2.1, port 2380"),
+        ("http://n1.example.com:2380", ["127.0.1.1"], "which is 127.0.1.1, port 2380"),
+        ("https://192.0.2.1:2380", ["192.0.2.1"], "its record is in _etcd-server._tcp.example.com, which means http"),
+        ("http://n9.example.com:2380", [], "does not resolve on this host"),
+        ("http://n3.example.com:2380", ["2001:db8::3"], "n3.example.com is 192.0.2.3, port 2380"),
+    ],
+)
+def test_a_member_that_would_not_find_itself(url: str, addresses: t.Sequence[str], reported: str) -> None:
+    verdict = Verdict(WELL, THREE, AdvertisedHost(url, tuple(addresses)))
+    (problem,) = verdict.problems
+    assert reported in problem
+    assert verdict.own_peer_url == ""
+
+
+def test_own_name_on_loopback_is_well_where_the_record_is_there_too() -> None:
+    hosts = [host("n1", "192.0.2.1", system=["127.0.1.1"]), *HOSTS[1:]]
+    verdict = Verdict(domain(RECORDS, hosts), THREE, AdvertisedHost("http://n1.example.com:2380", ("127.0.1.1",)))
+    assert verdict.ok
+    assert verdict.own_peer_url == "http://n1.example.com:2380"
+
+
+def test_a_resolver_that_is_silent_is_said_by_name() -> None:
+    silent = ObservedResolver("192.0.2.54", 5353, answered=False, problem="no answer within 5 s")
+    verdict = Verdict(dataclasses.replace(WELL, resolvers=(silent, ANSWERS)), THREE)
+    assert verdict.ok
+    assert verdict.notes == ["Resolver 192.0.2.54 (port 5353) does not answer: no answer within 5 s."]
+    verdict = Verdict(domain([], [], resolvers=(silent,)))
+    assert verdict.problems == ["No resolver answers (192.0.2.54 (port 5353))."]
+
+
+def test_why_there_is_no_record() -> None:
+    refuses = ObservedResolver("192.0.2.54", 53, answered=True, problem="answers REFUSED for x")
+    verdict = Verdict(domain([], [], resolvers=(refuses,)))
+    (problem,) = verdict.problems
+    assert problem.endswith("(192.0.2.54: answers REFUSED for x).")
+
+
+def test_no_resolver() -> None:
+    verdict = Verdict(domain([], [], resolvers=()))
+    assert verdict.problems == ["There is no resolver in /etc/resolv.conf."]
+
+
+def test_resolvers_that_differ_are_a_fault() -> None:
+    verdict = Verdict(dataclasses.replace(WELL, differences=("Resolver b differs.",)), THREE)
+    assert verdict.problems == ["Resolver b differs."]
+
+
+def test_a_fallback_that_differs_is_noted() -> None:
+    verdict = Verdict(dataclasses.replace(WELL, differences=("Resolver b differs.",), in_order=True), THREE)
+    assert verdict.ok
+    assert verdict.notes == ["Resolver b differs. It is used if the previous ones fail."]
+
+
+def test_service_name() -> None:
+    records = (srv("n1", service="etcd-server-dev"), srv("n1", 2379, "etcd-client-ssl-dev"), srv("n2"))
+    observed = ObservedDomain(DOMAIN, "dev", records, tuple(HOSTS), (ANSWERS,))
+    verdict = Verdict(observed)
+    assert verdict.peer_urls == ["http://n1.example.com:2380"]
+    assert verdict.client_urls == ["https://n1.example.com:2379"]
+
+
+@pytest.mark.parametrize(
+    ("addresses", "taken"),
+    [((), ""), (("2001:db8::1",), "2001:db8::1"), (("2001:db8::1", "192.0.2.2", "192.0.2.1"), "192.0.2.2")],
+)
+def test_the_address_that_etcd_takes(addresses: tuple[str, ...], taken: str) -> None:
+    assert first(addresses) == taken
+
+
+def test_urls() -> None:
+    assert split_url("https://[2001:db8::1]:2380") == ("https", "2001:db8::1", 2380)
+
+
+@pytest.mark.parametrize("url", ["n1", "http://n1", "ftp://n1:2380", "http://:2380", "http://n1:x", "http://[::1:2380"])
+def test_what_is_no_url(url: str) -> None:
+    with pytest.raises(InvalidInput, match="is not a valid peer URL"):
+        split_url(url)
+    tried(
+        "module_utils/_discovery/dns/srv.py",
+        "Use https://HOST:PORT or http://HOST:PORT.",
+        lambda: split_url(url),
+        lambda: split_url("https://n1:2380"),
+        lambda: split_url("http://n1:2380"),
+    )

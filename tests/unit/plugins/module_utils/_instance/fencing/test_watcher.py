@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import watcher
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watcher import (
+    has_fencing,
+    observe_watcher,
+    repair_watcher,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import ROOT, tried
+
+TEMPLATE = Path(ROOT, "plugins/plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
+UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"
+RUNS = "ActiveState=active\nSubState=running\nMainPID=7\n"
+
+
+class Systemd:
+    def __init__(self, shown: str = "ActiveState=inactive\n", error: str = "") -> None:
+        self.shown, self.error = shown, error
+        self.commands: list[list[str]] = []
+
+    def __call__(self, args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+        if "show" in args:
+            return 0, self.shown, ""
+        self.commands.append(args)
+        return int(bool(self.error)), "", self.error
+
+
+@pytest.mark.parametrize(
+    ("shown", "command", "state"),
+    [
+        ("ActiveState=inactive\n", "", "missing"),
+        ("ActiveState=activating\nSubState=auto-restart\n", "", "failing"),
+        (RUNS, "/usr/bin/python3 -I /opt/etcd/quorum-etcd.pyz fence /etc/etcd --watch", "running"),
+        (RUNS, "/bin/sh /etc/etcd/away --fence --watch", "running"),
+        (RUNS, "/usr/bin/python3 /etc/etcd/away --fence --watch", "outdated"),
+    ],
+)
+def test_states(monkeypatch: pytest.MonkeyPatch, shown: str, command: str, state: str) -> None:
+    monkeypatch.setattr(watcher, "arguments", lambda _pid: command.split())
+    assert observe_watcher("etcd", Systemd(shown)) == state
+
+
+def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
+    assert has_fencing(UNIT, "etcd")
+    assert not has_fencing("ExecStart=/usr/bin/etcd\n", "etcd")
+    systemd = Systemd()
+    repair_watcher("etcd", UNIT, "missing", systemd)
+    (command,) = systemd.commands
+    assert command[0] == "systemd-run"
+    assert "--property=RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK" in command
+    assert command[-1].endswith("exec /etc/etcd/away --fence --watch")
+
+
+def test_systemd_does_not_start_it() -> None:
+    def restart(error: str = "") -> None:
+        repair_watcher("etcd", UNIT, "outdated", Systemd(error=error))
+
+    tried(
+        "module_utils/_instance/fencing/watcher.py",
+        "Check `journalctl --unit=etcd-fence`.",
+        lambda: restart("no"),
+        restart,
+    )

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import errno
+import os
+from pathlib import Path
+
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import changing, held
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+def write(number: int = 0) -> None:
+    """Write a file, which the system refuses with an error."""
+    with changing("/etc/etcd/etcd.env", "written"):
+        if number:
+            raise OSError(number, os.strerror(number))
+
+
+def test_what_the_system_refuses(tmp_path: Path) -> None:
+    tried(
+        "module_utils/_machine/files.py",
+        "Run as a user who may do this (become: true). If that is root, check whether the file or directory is "
+        "immutable (lsattr).",
+        lambda: write(errno.EPERM),
+        write,
+    )
+    tried("module_utils/_machine/files.py", "Mount the file system writable.", lambda: write(errno.EROFS), write)
+    tried("module_utils/_machine/files.py", "Free space on the file system.", lambda: write(errno.ENOSPC), write)
+    tried(
+        "module_utils/_machine/files.py",
+        "Raise the quota, or free space on the file system.",
+        lambda: write(errno.EDQUOT),
+        write,
+    )
+    tried("module_utils/_machine/files.py", "Fix this.", lambda: write(errno.EIO), write)
+    lock = tmp_path / "lock"
+    lock.symlink_to(tmp_path / "elsewhere")
+
+    def take() -> None:
+        with changing(str(lock), "locked"), held(str(lock)):
+            assert lock.is_file()
+
+    def replace() -> None:
+        lock.unlink()
+        lock.touch()
+        take()
+
+    tried("module_utils/_machine/files.py", "Replace the symbolic link by the file itself.", take, replace)

@@ -1,0 +1,131 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.firewall import observe
+
+PORTS = (2379, 2380)
+# as ufw 0.36 writes them
+RULE = "### tuple ### {} 0.0.0.0/0 any {} {}\n-A ufw-user-input …\n"
+
+
+def write(root: Path, **files: str) -> None:
+    places = {
+        "conf": "etc/ufw/ufw.conf",
+        "rules": "etc/ufw/user.rules",
+        "active": "run/systemd/units/invocation:firewalld.service",
+        "default": "etc/firewalld/firewalld.conf",
+        "own": "etc/firewalld/zones/dmz.xml",
+        "shipped": "usr/lib/firewalld/zones/dmz.xml",
+        "public": "usr/lib/firewalld/zones/public.xml",
+    }
+    for name, text in files.items():
+        path = root / places[name]
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+
+
+@pytest.mark.parametrize(
+    ("rules", "closed"),
+    [
+        ("", PORTS),
+        (RULE.format("allow tcp 2379,2380", "0.0.0.0/0", "in"), ()),
+        (RULE.format("allow tcp 2379,2380", "0.0.0.0/0", "in comment=65746364"), ()),
+        (RULE.format("allow tcp 2379:2390", "0.0.0.0/0", "in_eth0"), ()),
+        (RULE.format("allow_log any 2380", "10.0.0.0/8", "in"), (2379,)),
+        (RULE.format("allow any any", "10.0.0.0/8", "in"), ()),
+        (RULE.format("deny tcp 2379,2380", "0.0.0.0/0", "in"), PORTS),
+        (RULE.format("route:allow tcp 2379,2380", "0.0.0.0/0", "in"), PORTS),
+        (RULE.format("allow tcp 2379,2380", "0.0.0.0/0", "out"), PORTS),
+        (RULE.format("allow udp 2379,2380", "0.0.0.0/0", "in"), PORTS),
+    ],
+)
+def test_ufw(tmp_path: Path, rules: str, closed: tuple[int, ...]) -> None:
+    write(tmp_path, conf="# ufw.conf\nENABLED=yes\nLOGLEVEL=low\n", rules=rules)
+    found = observe(PORTS, root=str(tmp_path))
+    assert found is not None
+    assert (found.name, found.closed) == ("ufw", closed)
+
+
+@pytest.mark.parametrize(
+    ("zone", "closed"),
+    [
+        ('<zone><service name="ssh"/><forward/></zone>', PORTS),
+        ('<zone><port port="2379-2380" protocol="tcp"/></zone>', ()),
+        ('<zone><port protocol="tcp" port="2379"/><port port="2380" protocol="udp"/></zone>', (2380,)),
+        ('<zone><service name="etcd-server"/></zone>', (2379,)),
+        ('<zone target="ACCEPT"></zone>', ()),
+        ("", PORTS),
+    ],
+)
+def test_firewalld(tmp_path: Path, zone: str, closed: tuple[int, ...]) -> None:
+    everything = '<zone target="ACCEPT"></zone>'
+    write(tmp_path, active="", default="DefaultZone=dmz\n", own=zone, shipped=zone, public=everything)
+    found = observe(PORTS, root=str(tmp_path))
+    assert found is not None
+    assert (found.name, found.closed) == ("firewalld", closed)
+
+
+ROUTES = """\
+Iface	Destination	Gateway	Flags	RefCnt	Use	Metric	Mask	MTU	Window	IRTT
+eth0	00000000	010200C0	0003	0	0	0	00000000	0	0	0
+eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
+eth1	0000000A	00000000	0001	0	0	0	000000FF	0	0	0
+"""
+TRIE = "".join(f"        |-- {address}\n           /32 host LOCAL\n" for address in ("10.0.0.1", "192.0.2.1"))
+IPV6 = "20010db8000000000000000000000001 03 40 00 80     eth1\n"
+
+
+@pytest.mark.parametrize(
+    ("path", "text", "addresses"),
+    [
+        ("etc/firewalld/zones/internal.xml", '<zone><interface name="eth1"/></zone>', ("10.0.0.1", "2001:db8::1")),
+        ("etc/firewalld/zones/internal.xml", '<zone><source address="10.0.0.7/8"/></zone>', ("10.0.0.1",)),
+        ("etc/firewalld/zones/internal.xml", "<zone></zone>", None),
+        (
+            "etc/NetworkManager/system-connections/a.nmconnection",
+            "[connection]\nid=a\ninterface-name=eth1\nzone=internal\n",
+            ("10.0.0.1", "2001:db8::1"),
+        ),
+        ("etc/sysconfig/network-scripts/ifcfg-eth0", 'DEVICE="eth0"\nZONE=internal\n', ("192.0.2.1",)),
+        ("etc/sysconfig/network-scripts/ifcfg-eth0", 'DEVICE="eth0"\nZONE=dmz\n', None),
+    ],
+)
+def test_addresses_in_another_zone_of_firewalld(
+    tmp_path: Path, path: str, text: str, addresses: tuple[str, ...] | None
+) -> None:
+    everything = '<zone target="ACCEPT"></zone>'
+    write(tmp_path, active="", default="DefaultZone=dmz\n", own=everything)
+    files = {
+        path: text,
+        "proc/net/route": ROUTES,
+        "proc/net/fib_trie": TRIE,
+        "proc/net/if_inet6": IPV6,
+    }
+    for name, content in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(content)
+    observed = observe(PORTS, root=str(tmp_path))
+    assert observed is not None
+    assert observed.closed == ()
+    assert [(zone.name, zone.addresses, zone.closed) for zone in observed.zones] == (
+        [("internal", addresses, PORTS)] if addresses else []
+    )
+
+
+def test_an_inactive_firewall_is_none(tmp_path: Path) -> None:
+    write(tmp_path, conf="ENABLED=no\n", rules="", default="DefaultZone=dmz\n", own="<zone></zone>")
+    assert observe(PORTS, root=str(tmp_path)) is None
+
+
+def test_dns_is_a_service_of_firewalld(tmp_path: Path) -> None:
+    write(tmp_path, active="", public='<zone><service name="dns"/></zone>')
+    found = observe((53, 2379), root=str(tmp_path))
+    assert found is not None
+    assert found.closed == (2379,)

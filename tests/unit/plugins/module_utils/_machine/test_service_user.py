@@ -1,0 +1,213 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import stat
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import (
+    Owner,
+    directory_problem,
+    make_directory,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+def mode_of(path: Path) -> int:
+    return stat.S_IMODE(path.lstat().st_mode)
+
+
+class Unprivileged(Owner):
+    """Never changes ownership, even if the tests run as root."""
+
+    unprivileged = True
+
+
+@pytest.mark.parametrize("mode", [None, 0o755, 0o700])
+def test_directory_becomes_private(tmp_path: Path, mode: int | None) -> None:
+    path = tmp_path / "a" / "b"
+    if mode is not None:
+        path.mkdir(parents=True)
+        path.chmod(mode)
+    wrong = directory_problem(str(path), Unprivileged("u", "g"))
+    assert bool(wrong) is (mode != 0o700)
+    make_directory(str(path), Unprivileged("u", "g"))
+    assert mode_of(path) == 0o700
+    assert directory_problem(str(path), Unprivileged("u", "g")) == ""
+
+
+def test_file_is_not_a_directory(tmp_path: Path) -> None:
+    (tmp_path / "x").write_text("")
+    assert directory_problem(str(tmp_path / "x"), Unprivileged("u", "g")) == "not a directory"
+
+
+def resolved(name: str | int, dir_fd: int | None = None, **_options: t.Any) -> str:
+    """Return the path of the file that a call names through a descriptor."""
+    name = f"/proc/self/fd/{name}" if isinstance(name, int) else name
+    return os.path.realpath(name if dir_fd is None else f"/proc/self/fd/{dir_fd}/{name}")
+
+
+def test_owner_of_the_directory_is_set_after_that_of_its_content(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    path = tmp_path / "data"
+    (path / "member").mkdir(parents=True, mode=0o700)
+    (path / "member" / "db").write_text("")
+    calls: list[tuple[str, int, int]] = []
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(os, "chown", lambda name, uid, gid, **at: calls.append((resolved(name, **at), uid, gid)))
+    monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
+    assert directory_problem(str(path), Owner("u", "g")).startswith(("mode", "owner"))
+    make_directory(str(path), Owner("u", "g"))
+    assert calls == [(str(name), 4711, 4712) for name in (path / "member" / "db", path / "member", path)]
+
+
+def test_created_parent_directories_get_the_same_owner(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    calls: list[str] = []
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(os, "chown", lambda name, *_ids: calls.append(resolved(name)))
+    monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
+    make_directory(f"{tmp_path}/srv/wal/etcd/", Owner("u", "g"))
+    assert calls[0] == str(tmp_path / "srv" / "wal")
+    assert str(tmp_path / "srv") not in calls
+    assert [mode_of(tmp_path / "srv" / name) for name in ("wal", "wal/etcd")] == [0o755, 0o700]
+    calls.clear()
+    make_directory(str(tmp_path / "srv" / "wal" / "other"), Owner("u", "g"))
+    assert calls == [str(tmp_path / "srv" / "wal" / "other")]
+
+
+@pytest.mark.parametrize(("uid", "allowed"), [(0, True), (4711, False)])
+def test_only_links_of_root_are_followed(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, uid: int, allowed: bool
+) -> None:
+    (tmp_path / "there").mkdir(mode=0o755)
+    (tmp_path / "link").symlink_to("there")
+    really = os.lstat
+
+    def lstat(path: t.Any, **options: t.Any) -> os.stat_result:
+        observed = list(really(path, **options))
+        observed[4] = uid
+        return os.stat_result(observed)
+
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(os, "lstat", lstat)
+    monkeypatch.setattr(os, "chown", lambda *_args: None)
+    monkeypatch.setattr(Owner, "ids", lambda _self: (4711, 4712))
+    if allowed:
+        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+    else:
+        with pytest.raises(DataError, match="is a link that root does not own"):
+            make_directory(str(tmp_path / "link"), Owner("u", "g"))
+    assert mode_of(tmp_path / "there") == (0o700 if allowed else 0o755)
+
+    def replace() -> None:
+        (tmp_path / "link").unlink()
+        (tmp_path / "link").mkdir()
+        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+
+    def own() -> None:
+        nonlocal uid
+        uid = 0
+        make_directory(str(tmp_path / "link"), Owner("u", "g"))
+
+    if not allowed:
+        tried(
+            "module_utils/_machine/service_user.py",
+            "Replace it with a directory or a link owned by root.",
+            lambda: make_directory(str(tmp_path / "link"), Owner("u", "g")),
+            own,
+            replace,
+        )
+
+
+@pytest.mark.parametrize(
+    ("owner", "home", "text"),
+    [
+        (Owner("etcd", "etcd"), "/var/lib/etcd", 'u etcd - "etcd" /var/lib/etcd\n'),
+        (Owner("etcd", "db"), "/var/lib/etcd", 'g db -\nu etcd -:db "etcd" /var/lib/etcd\n'),
+        (Owner("etcd", "etcd"), "/with blank", 'u etcd - "etcd" -\n'),
+    ],
+)
+def test_create_user_with_sysusers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, owner: Owner, home: str, text: str
+) -> None:
+    calls: list[list[str]] = []
+
+    def run(args: list[str], **options: t.Any) -> tuple[int, str, str]:
+        calls.append(args)
+        return 0, "", ""
+
+    monkeypatch.setattr(Owner, "missing", lambda _self: not calls)
+    owner.create(run, home=home, sysusers_dir=str(tmp_path / "sysusers.d"))
+    assert (tmp_path / "sysusers.d" / "etcd.conf").read_text() == text
+    assert calls == [["systemd-sysusers", str(tmp_path / "sysusers.d" / "etcd.conf")]]
+
+
+def test_create_user_with_another_group_where_sysusers_cannot(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """systemd 239 takes the group for a number."""
+    calls: list[list[str]] = []
+
+    def run(args: list[str], **options: t.Any) -> tuple[int, str, str]:
+        calls.append(args)
+        return int(args[0] == "systemd-sysusers"), "", "Failed to parse UID: -:db"
+
+    monkeypatch.setattr(Owner, "missing", lambda _self: calls[-1][0] != "useradd")
+    Owner("etcd", "db").create(run, home="/var/lib/etcd", sysusers_dir=str(tmp_path))
+    assert [args[0] for args in calls] == ["systemd-sysusers", "groupadd", "useradd"]
+    assert {"--system", "--home-dir=/var/lib/etcd", "--gid=db", "etcd"} <= set(calls[-1])
+    assert not list(tmp_path.iterdir())
+
+
+def test_create_user_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    def run(args: list[str], **options: t.Any) -> tuple[int, str, str]:
+        return 1, "", "creation failed"
+
+    def create() -> None:
+        Owner("etcd", "etcd").create(run, home="/x", sysusers_dir=str(tmp_path))
+
+    def create_manually() -> None:
+        monkeypatch.setattr(Owner, "missing", lambda _self: False)
+        create()
+
+    monkeypatch.setattr(Owner, "missing", lambda _self: True)
+    with pytest.raises(ServiceError, match="creation failed"):
+        create()
+    assert not list(tmp_path.iterdir())
+    tried("module_utils/_machine/service_user.py", "Create it manually, then run again.", create, create_manually)
+
+
+def test_data_of_another_user_in_a_directory_of_the_right_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A unit may have run as root, in a directory that belongs to another user."""
+    owners = {str(tmp_path): (7, 7), f"{tmp_path}/member": (0, 0), f"{tmp_path}/member/snap": (7, 7)}
+    (tmp_path / "member/snap").mkdir(parents=True)
+    tmp_path.chmod(0o700)
+    real = os.stat
+
+    def stat(path: str, **options: t.Any) -> t.Any:
+        status = real(path, **options)
+        values = list(status)
+        values[4:6] = owners.get(resolved(path, **options), (status.st_uid, status.st_gid))
+        return os.stat_result(values)
+
+    changed: list[str] = []
+
+    def chown(name: str, *ids: int, **options: t.Any) -> None:
+        path = resolved(name, **options)
+        changed.append(path)
+        owners[path] = (ids[0], ids[1])
+
+    monkeypatch.setattr(Owner, "unprivileged", False)
+    monkeypatch.setattr(Owner, "ids", lambda _self: (7, 7))
+    monkeypatch.setattr(os, "stat", stat)
+    monkeypatch.setattr(os, "chown", chown)
+    assert directory_problem(str(tmp_path), Owner("etcd", "etcd")).startswith("owner ")
+    make_directory(str(tmp_path), Owner("etcd", "etcd"))
+    assert changed == [f"{tmp_path}/member/snap", f"{tmp_path}/member", str(tmp_path)]
+    assert directory_problem(str(tmp_path), Owner("etcd", "etcd")) == ""

@@ -1,0 +1,96 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import os
+import pwd
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.trust import (
+    find_untrusted,
+    reclaim_directory,
+    require_trusted,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
+NOBODY = pwd.getpwnam("nobody")
+
+
+def untrusted_part(path: Path) -> str:
+    found = find_untrusted(str(path))
+    return os.path.basename(found.path) if found else ""
+
+
+def test_a_directory_that_all_users_can_write_is_not_trusted(tmp_path: Path) -> None:
+    (tmp_path / "open/own").mkdir(parents=True)
+    assert untrusted_part(tmp_path / "open/own/missing/file") == ""
+    (tmp_path / "open").chmod(0o777)
+    assert untrusted_part(tmp_path / "open/own/missing/file") == "open"
+    (tmp_path / "open").chmod(0o1777)
+    assert untrusted_part(tmp_path / "open/own") == "", "nobody else can replace an entry of a sticky directory"
+    assert untrusted_part(tmp_path / "open") == "open", "but anybody can add an entry"
+
+
+def test_symbolic_links_are_followed(tmp_path: Path) -> None:
+    (tmp_path / "open/own").mkdir(parents=True)
+    (tmp_path / "relative").symlink_to("open/../open/own")
+    (tmp_path / "absolute").symlink_to(tmp_path / "relative")
+    (tmp_path / "loop").symlink_to("loop")
+    assert untrusted_part(tmp_path / "absolute") == ""
+    (tmp_path / "open").chmod(0o757)
+    assert untrusted_part(tmp_path / "absolute") == "open"
+    with pytest.raises(OSError, match="symbolic links"):
+        find_untrusted(str(tmp_path / "loop"))
+
+
+@needs_root
+def test_the_group_of_another_user_must_not_write(tmp_path: Path) -> None:
+    directory = tmp_path / "shared"
+    directory.mkdir()
+    directory.chmod(0o775)
+    assert untrusted_part(directory) == ""
+    os.chown(directory, 0, NOBODY.pw_gid)
+    assert untrusted_part(directory) == "shared"
+
+
+@needs_root
+def test_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -> None:
+    directory = tmp_path / "etcd"
+    directory.mkdir(mode=0o700)
+    os.chown(directory, NOBODY.pw_uid, 0)
+    with pytest.raises(Refused, match="belongs to the user nobody"):
+        reclaim_directory(str(directory), "etcd")
+    with pytest.raises(Refused, match="belongs to the user nobody"):
+        reclaim_directory(str(directory / "below"), "nobody")
+    reclaim_directory(str(directory), "nobody")
+    status = directory.stat()
+    assert (status.st_uid, status.st_gid, status.st_mode & 0o777) == (0, NOBODY.pw_gid, 0o750)
+
+
+def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
+    (tmp_path / "open").mkdir()
+    (tmp_path / "open").chmod(0o777)
+
+    def check(name: str) -> None:
+        try:
+            require_trusted(str(tmp_path / name))
+        except Refused as error:
+            raise Refused(error.message, remedy=error.remedy.replace(str(tmp_path), "")) from None
+
+    def correct() -> None:
+        (tmp_path / "open").chmod(0o755)
+        check("open/etcd")
+
+    tried(
+        "module_utils/_machine/trust.py",
+        "Run `chown root: /open` and `chmod go-w /open`, or choose another directory.",
+        lambda: check("open/etcd"),
+        lambda: check("other/etcd"),
+        correct,
+    )

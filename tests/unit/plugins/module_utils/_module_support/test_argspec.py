@@ -1,0 +1,175 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import json
+import typing as t
+from pathlib import Path
+
+import pytest
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
+    ArgumentSpec,
+    connection_of,
+    connection_spec,
+    difference,
+    present_path,
+    run_module,
+)
+from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+
+VARIABLES = (
+    "ETCDCTL_ENDPOINTS",
+    "ETCDCTL_CACERT",
+    "ETCDCTL_CERT",
+    "ETCDCTL_KEY",
+    "ETCDCTL_USER",
+    "ETCDCTL_PASSWORD",
+)
+
+
+def test_own_options_take_precedence_and_rules_add_up() -> None:
+    shared = ArgumentSpec(
+        {"a": {"type": "str"}, "b": {"type": "str"}}, required_by={"a": ("b",)}, mutually_exclusive=[("a", "x")]
+    )
+    before = repr(shared)
+    own = {"b": {"type": "int"}, "c": {"type": "bool"}}
+    spec = ArgumentSpec(own, shared, required_by={"c": ("b",)}, mutually_exclusive=[("b", "c")])
+    assert spec == {
+        "argument_spec": {"a": {"type": "str"}, "b": {"type": "int"}, "c": {"type": "bool"}},
+        "required_by": {"a": ("b",), "c": ("b",)},
+        "mutually_exclusive": [("a", "x"), ("b", "c")],
+    }
+    assert repr(shared) == before
+
+
+@pytest.mark.parametrize("shows_diff", [False, True])
+def test_a_module_is_run(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, *, shows_diff: bool
+) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text, **_options: warnings.append(text))
+
+    def act(module: AnsibleModule) -> dict[str, t.Any]:
+        if module.params["fails"]:
+            raise KeyError("text")
+        return {"diff": difference("x", 1, 2), "warnings": ["careful"]}
+
+    results = []
+    for fails in (False, True):
+        arguments = {"fails": fails, "_ansible_diff": shows_diff, "_ansible_remote_tmp": "/tmp"}
+        with patch_module_args(arguments), pytest.raises(SystemExit):
+            run_module(act, ArgumentSpec({"fails": {"type": "bool"}}), KeyError)
+        results.append(json.loads(capsys.readouterr().out))
+    assert not results[0]["changed"]
+    sides = {"before_header": "x", "after_header": "x", "before": 1, "after": 2}
+    assert results[0].get("diff") == (sides if shows_diff else None)
+    assert warnings == ["careful"]
+    assert results[1]["failed"]
+    assert results[1]["msg"] == "'text'"
+
+
+# --- how to talk to etcd ------------------------------------------------------------------------------------------
+
+
+@pytest.fixture
+def validated(monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., t.Any]:
+    """What Ansible makes of options, with these environment variables alone."""
+
+    def validate(environment: t.Mapping[str, str], **options: t.Any) -> t.Any:
+        for name in VARIABLES:
+            monkeypatch.delenv(name, raising=False)
+        for name, value in environment.items():
+            monkeypatch.setenv(name, value)
+        kwargs = connection_spec()
+        validator = ArgumentSpecValidator(kwargs["argument_spec"], required_by=kwargs["required_by"])
+        result = validator.validate(options)
+        assert result.error_messages == []
+        return result
+
+    return validate
+
+
+def test_connection_by_default(validated: t.Callable[..., t.Any]) -> None:
+    params = validated({}).validated_parameters
+    assert params["endpoints"] == ["http://127.0.0.1:2379"]
+    assert params["transport"] == "auto"
+    assert connection_of(params) == Connection()
+    assert connection_of({**params, "cluster_id": "00C1"}).cluster_id == "c1"
+
+
+def test_certificates_are_found_where_the_role_has_moved_them(
+    validated: t.Callable[..., t.Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Playbooks for earlier versions name ``pki`` beside the inventory."""
+    monkeypatch.chdir(tmp_path)
+    present = tmp_path / ".etcd/pki/etcd/ca.crt"
+    present.parent.mkdir(parents=True)
+    present.touch()
+    for path in (f"{tmp_path}/pki/etcd/ca.crt", "pki/etcd/ca.crt"):
+        assert connection_of(validated({}, ca_path=path).validated_parameters).ca_path == str(present)
+    former = tmp_path / "pki/etcd/ca.crt"
+    assert present_path(f"{former}x") == f"{former}x"
+    former.parent.mkdir(parents=True)
+    former.touch()
+    assert present_path(str(former)) == str(former)
+
+
+def test_connection_from_environment(validated: t.Callable[..., t.Any]) -> None:
+    environment = {
+        "ETCDCTL_ENDPOINTS": "http://a:2379,b:2379",
+        "ETCDCTL_CACERT": "/ca.crt",
+        "ETCDCTL_CERT": "/c.crt",
+        "ETCDCTL_KEY": "/c.key",
+        "ETCDCTL_USER": "root",
+        "ETCDCTL_PASSWORD": "secret",
+    }
+    params = validated(environment).validated_parameters
+    assert params["endpoints"] == ["http://a:2379", "b:2379"]
+    assert connection_of(params) == Connection("/ca.crt", "/c.crt", "/c.key", True, "root", "secret", 5.0)
+    params = validated(environment, user="other", password="p", endpoints=["http://c:2379"]).validated_parameters
+    assert (params["user"], params["password"], params["endpoints"]) == ("other", "p", ["http://c:2379"])
+
+
+@pytest.mark.parametrize(
+    ("environment", "user", "password"),
+    [
+        ({"ETCDCTL_USER": "root:secret"}, "root", "secret"),
+        ({"ETCDCTL_USER": "root:se:cret"}, "root", "se:cret"),
+        ({"ETCDCTL_USER": "root:secret", "ETCDCTL_PASSWORD": "other"}, "root", "other"),
+        ({"ETCDCTL_USER": "root:"}, "root", ""),
+        ({"ETCDCTL_USER": ""}, None, None),
+    ],
+)
+def test_user_variable_with_password(
+    validated: t.Callable[..., t.Any], environment: dict[str, str], user: str | None, password: str | None
+) -> None:
+    result = validated(environment)
+    assert (result.validated_parameters["user"], result.validated_parameters["password"]) == (user, password)
+    if password:
+        assert password in result._no_log_values
+        assert password not in str(user)
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"user": "root"},
+        {"timeout": 0},
+        {"timeout": -1.5},
+        {"timeout": float("inf")},
+        {"timeout": float("nan")},
+        {"cluster_id": "etcd"},
+        {"cluster_id": "0"},
+    ],
+    ids=str,
+)
+def test_invalid_connection(validated: t.Callable[..., t.Any], options: dict[str, t.Any]) -> None:
+    with pytest.raises(InvalidInput):
+        connection_of(validated({}, **options).validated_parameters)

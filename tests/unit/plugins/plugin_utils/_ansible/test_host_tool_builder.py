@@ -1,0 +1,127 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How the host tool is built and installed."""
+
+from __future__ import annotations
+
+import ast
+import base64
+import importlib.util
+import io
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
+    VERSION,
+    HostTool,
+    read_identity,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_builder import (
+    build_archive,
+    collect_entries,
+    tool_checksum,
+)
+from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
+from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
+
+RELEASES_WITHOUT_TOOL = 5
+MAX_SIZE_BYTES = 300_000
+
+
+def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) -> None:
+    first = build_archive()
+    monkeypatch.setattr("time.time", lambda: 2e9)
+    assert build_archive(dict(reversed(collect_entries().items()))) == first
+    assert len(base64.b64decode(first)) < MAX_SIZE_BYTES
+
+
+def test_the_version_increases_with_each_release() -> None:
+    assert len(RELEASES) - RELEASES_WITHOUT_TOOL + 1 == VERSION
+
+
+def test_the_tool_has_all_that_it_imports_and_nothing_of_ansible() -> None:
+    """Compare with the syntax trees, which also have the imports inside functions."""
+    entries = collect_entries()
+    assert [name for name in entries if not name.endswith(".py")] == ["VERSION"]
+    for name, source in entries.items():
+        package = ".".join(name.split("/")[:-1])
+        for node in ast.walk(ast.parse(source)):
+            if isinstance(node, ast.Import):
+                assert not any(alias.name.startswith("ansible") for alias in node.names), name
+            elif isinstance(node, ast.ImportFrom) and not node.level:
+                assert not (node.module or "").startswith("ansible"), name
+            elif isinstance(node, ast.ImportFrom):
+                path = importlib.util.resolve_name("." * node.level + (node.module or ""), package).replace(".", "/")
+                submodules = [f"{path}/{alias.name}.py" for alias in node.names]
+                assert f"{path}.py" in entries or all(file in entries for file in submodules), f"{name}: {path}"
+
+
+def test_the_tool_runs_without_any_library(tmp_path: Path) -> None:
+    tool = host_tool(tmp_path)
+    tool.install("etcd")
+    for arguments, status in (((), 2), (("drain", str(tmp_path), "--help"), 0)):
+        command = [sys.executable, "-I", "-S", tool.path, *arguments]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        assert (done.returncode, (done.stdout + done.stderr).split()[0]) == (status, "usage:")
+
+
+def test_the_checksum_does_not_depend_on_the_compression() -> None:
+    stream = io.BytesIO()
+    with zipfile.ZipFile(stream, "w", zipfile.ZIP_STORED) as archive:
+        for name, content in collect_entries().items():
+            archive.writestr(name, content)
+    identity = read_identity(stream)
+    assert identity is not None
+    assert (identity.version, identity.checksum) == (VERSION, tool_checksum())
+
+
+@pytest.mark.parametrize(
+    ("version", "change", "is_replaced"),
+    [(VERSION, "", False), (VERSION, "other", True), (VERSION - 1, "", True), (VERSION + 1, "other", False)],
+    ids=["same", "other-checksum", "older", "newer"],
+)
+def test_which_tool_is_replaced(tmp_path: Path, version: int, change: str, is_replaced: bool) -> None:
+    host_tool(tmp_path, version, change).install("etcd")
+    desired = host_tool(tmp_path)
+    before = os.stat(desired.path).st_ino
+    assert HostTool(str(tmp_path), checksum=tool_checksum()).is_current() != is_replaced
+    desired.install("etcd")
+    assert (os.stat(desired.path).st_ino != before) == is_replaced
+    assert desired.is_current()
+
+
+@pytest.mark.parametrize("damage", ["truncated", "overwritten", "writable"])
+def test_a_newer_tool_is_replaced_if_it_cannot_be_relied_on(tmp_path: Path, damage: str) -> None:
+    host_tool(tmp_path, VERSION + 1).install("etcd")
+    desired = host_tool(tmp_path)
+    path = Path(desired.path)
+    content = path.read_bytes()
+    if damage == "writable":
+        path.chmod(0o666)
+    else:
+        path.write_bytes(content[:5000] + (bytes(100) + content[5100:] if damage == "overwritten" else b""))
+    (tmp_path / ".quorum-etcd.pyz.of-a-killed-run").touch()
+    assert not desired.is_current()
+    desired.install("etcd")
+    assert desired.is_current()
+    assert (os.listdir(tmp_path), path.stat().st_mode & 0o777) == (["quorum-etcd.pyz"], 0o644)
+
+
+def test_nothing_is_installed_below_a_directory_that_others_can_write(tmp_path: Path) -> None:
+    (tmp_path / "open").mkdir()
+    (tmp_path / "open").chmod(0o777)
+    with pytest.raises(Refused, match="writable by all users"):
+        host_tool(tmp_path / "open/etcd").install("etcd")
+    assert os.listdir(tmp_path / "open") == []
+
+
+def test_an_image_repository_is_not_a_directory() -> None:
+    assert HostTool("gcr.io/etcd-development/etcd").path == "/opt/etcd/quorum-etcd.pyz"

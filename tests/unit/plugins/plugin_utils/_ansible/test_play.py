@@ -1,0 +1,177 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import types
+import typing as t
+from pathlib import Path
+
+import pytest
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.play import Play
+from ansible.template import Templar
+from ansible.utils.display import Display
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, known_hosts, unread_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
+    TaskVariables,
+    value_of,
+    variables_in,
+)
+from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+
+HOSTS = ["etcd1", "etcd2"]
+GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "production": ["etcd1"], "web": ["web1"]}
+
+
+def unread(place: Path, *, inventory: str = "inventory/hosts", plays: str = "x") -> list[str]:
+    """The files, from ``place`` on, that do not count for a play of the playbook in ``plays``."""
+    (place / "inventory").mkdir(exist_ok=True)
+    (place / "inventory" / "hosts").touch()
+    command_line = {"args": (str(place / "site.yml"),), "inventory": [str(place / inventory), "web1,"]}
+    variables = {
+        "playbook_dir": str(place / plays),
+        "groups": GROUPS,
+        "ansible_inventory_sources": command_line["inventory"],
+    }
+    found = unread_variables(HOSTS, variables, command_line["args"], DataLoader())
+    return [str(Path(path).relative_to(place)) for path in found]
+
+
+def write(place: Path, name: str, text: str = "etcd_version: 3.6.16") -> None:
+    path = place / name
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "entry"),
+    [
+        ("group_vars/etcd.yml", "etcd_version: 3.6.16", "group_vars/etcd.yml"),
+        ("group_vars/etcd.json", '{"ansible_user": "admin"}', "group_vars/etcd.json"),
+        ("group_vars/etcd", "etcd_version: 3.6.16", "group_vars/etcd"),
+        ("group_vars/etcd/versions/all.yaml", "etcd_version: 3.6.16", "group_vars/etcd"),
+        ("group_vars/production.yml", "etcd_version: 3.6.16", "group_vars/production.yml"),
+        ("group_vars/all.yml", '{"dnsmasq_manage_resolv_conf": true}', "group_vars/all.yml"),
+        ("group_vars/all.yml", "$ANSIBLE_VAULT;1.1;AES256\n3031", "group_vars/all.yml"),
+        ("host_vars/etcd2.yml", "etcd_address: 192.0.2.1", "host_vars/etcd2.yml"),
+        ("group_vars/all.yml", "ntp_servers: []", ""),
+        ("group_vars/web.yml", "etcd_endpoints: []", ""),
+        ("group_vars/etcd_others.yml", "etcd_version: 3.6.16", ""),
+        ("group_vars/etcd.txt", "etcd_version: 3.6.16", ""),
+    ],
+)
+def test_variables_next_to_an_importing_playbook_are_reported(tmp_path: Path, name: str, text: str, entry: str) -> None:
+    write(tmp_path, name, text)
+    assert unread(tmp_path) == ([entry] if entry else [])
+
+
+def test_variables_next_to_the_play_or_inventory_are_read(tmp_path: Path) -> None:
+    write(tmp_path, "group_vars/etcd.yml")
+    assert unread(tmp_path, plays=".") == []
+    assert unread(tmp_path, inventory=".") == []
+    assert unread(tmp_path / "inventory") == []
+    (tmp_path / "hosts").touch()
+    assert unread(tmp_path, inventory="hosts") == []
+
+
+def test_a_playbook_of_a_collection_has_the_working_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    write(tmp_path, "group_vars/etcd.yml")
+    monkeypatch.chdir(tmp_path)
+    known = {"playbook_dir": "/collections/quorum/etcd/playbooks", "groups": GROUPS}
+    assert list(unread_variables(HOSTS, known, ("quorum.etcd.site",), DataLoader())) == [
+        str(tmp_path / "group_vars" / "etcd.yml")
+    ]
+
+
+def test_no_playbook_means_no_unread_variables() -> None:
+    assert list(unread_variables(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, None, DataLoader())) == []
+
+
+def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:
+    """Otherwise it would not belong to the cluster, and the others could form a new one without it."""
+    loader = DataLoader()
+    inventory = InventoryManager(loader, sources=["etcd1,etcd2,"])
+    manager = VariableManager(loader, inventory)
+    names = {"etcd_cluster_name": "prod", "etcd_name": trust_as_template("{{ inventory_hostname }}-a")}
+    play = Play.load(
+        {"hosts": "all", "vars": names, "tasks": [{"action": "debug"}]}, variable_manager=manager, loader=loader
+    )
+    hostvars = HostVars(inventory, manager, loader)
+    (task,) = (task for block in play.get_tasks() for task in block if task.action.endswith("debug"))
+    found = known_hosts(["etcd2"], {"hostvars": hostvars}, variables_in(task, Templar(loader), hostvars))
+    assert found == (KnownHost("etcd2", "prod", "etcd2-a"),)
+
+
+@pytest.mark.parametrize(
+    ("condition", "is_left_out"),
+    [
+        ("inventory_hostname != 'web1'", True),
+        ("member", True),
+        ("'web1' in groups.all", False),
+        ("ansible_facts.os_family | default('') == 'Debian'", False),
+        ("registered | default(false)", False),
+        ("groups.nowhere[0] == 'web1'", False),
+    ],
+)
+def test_a_host_that_has_not_run_the_role_is_no_member_if_the_inventory_makes_a_condition_false(
+    condition: str, is_left_out: bool
+) -> None:
+    """Facts and results of tasks may only be missing because it is away."""
+    loader = DataLoader()
+    inventory = InventoryManager(loader, sources=["etcd1,web1,"])
+    manager = VariableManager(loader, inventory)
+    block = {"block": [{"action": "debug"}], "when": trust_as_template(condition)}
+    play = Play.load(
+        {"hosts": "all", "vars": {"member": False}, "tasks": [block]}, variable_manager=manager, loader=loader
+    )
+    hostvars = HostVars(inventory, manager, loader)
+    (task,) = (task for outer in play.get_tasks()[0] for task in getattr(outer, "block", [outer]))
+    for running in (["etcd1"], ["etcd1", "web1"]):  # unreachable, or in another batch
+        known = {"hostvars": hostvars, "ansible_play_hosts": running, "ansible_play_batch": ["etcd1"]}
+        found = known_hosts(["etcd1", "web1"], known, variables_in(task, Templar(loader), hostvars))
+        assert ("web1" in [host.host for host in found]) != is_left_out
+
+
+def test_values_from_a_vault_are_text() -> None:
+    class AnsibleVaultEncryptedUnicode:
+        """A value in a dictionary, before ansible-core 2.19."""
+
+        def __str__(self) -> str:
+            return "secret"
+
+    templar: t.Any = types.SimpleNamespace(template=lambda value: value)
+    assert value_of(templar, "a", {"a": {"b": [AnsibleVaultEncryptedUnicode()]}, "omit": "omitted"}) == {
+        "a": {"b": ["secret"]}
+    }
+
+
+def test_variables_are_evaluated_again_if_they_depend_on_a_change() -> None:
+    """Also by way of others, and if they do not name what they read."""
+    templates = {
+        "direct": "{{ version }}",
+        "indirect": "{{ direct }}",
+        "by_name": "{{ lookup('vars', 'ver' ~ 'sion') }}",
+        "other": "{{ name }}",
+    }
+    raw = {"version": "1", "name": "a", **{name: trust_as_template(text) for name, text in templates.items()}}
+    before = TaskVariables(Templar(DataLoader()), raw)
+    assert [before[name] for name in templates] == ["1", "1", "1", "a"]
+    raw["name"] = "unseen"
+    after = before.changed({"version": "2"})
+    assert [after[name] for name in templates] == ["2", "2", "2", "a"]
+    assert before["indirect"] == "1"
+
+
+def test_nobody_is_warned_of_what_ansible_removes(monkeypatch: pytest.MonkeyPatch) -> None:
+    warnings: list[t.Any] = []
+    monkeypatch.setattr(Display, "deprecated", lambda *_arguments, **options: warnings.append(options))
+    variables = TaskVariables(
+        Templar(DataLoader()), {"name": "a", "same": trust_as_template("{{ lookup('vars', 'name') }}")}
+    )
+    assert (variables["same"], warnings) == ("a", [])

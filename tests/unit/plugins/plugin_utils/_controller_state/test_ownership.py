@@ -1,0 +1,403 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""``prod.yml`` and ``staging.yml`` in one directory, each with a cluster called ``etcd``."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import itertools
+import json
+import shutil
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    OWNER,
+    claim,
+    claim_copies,
+    directory_of_play,
+    own_copies,
+    own_directory,
+    with_former_ids,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+PRODUCTION = NamedCluster((), ("10.0.0.1:2380", "10.0.0.2:2380"), ("etcd1", "etcd2"), "etcd", ("prod.yml",))
+STAGING = NamedCluster((), ("10.0.1.1:2380", "10.0.1.2:2380"), ("etcd1", "etcd2"), "etcd", ("staging.yml",))
+
+
+class Controller:
+    """A directory with inventories. The runs of a cluster create what they need there."""
+
+    def __init__(self, top: Path) -> None:
+        self.top = top
+        for cluster in (PRODUCTION, STAGING):
+            (top / cluster.inventories[0]).touch()
+
+    def find(self, cluster: NamedCluster, accepts: t.Collection[str] = (), restored: Identity | None = None) -> str:
+        """The name of a cluster's directory; empty if a run asks."""
+        path = f"{self.top}/.etcd/pki/etcd"
+        with contextlib.suppress(InvalidInput):
+            return Path(
+                own_directory(
+                    path,
+                    cluster,
+                    lambda path: Path(path).name in accepts,
+                    restored=restored,
+                    is_used=lambda path: Path(path, "ca.crt").exists(),
+                )[0]
+            ).name
+        return ""
+
+    def run(self, cluster: NamedCluster, accepts: t.Collection[str] = ()) -> str:
+        name = self.find(cluster, accepts)
+        claim(f"{self.top}/.etcd/pki/{name}", cluster)
+        return name
+
+    def use(self, *hosts: str, name: str = "etcd", place: Path | None = None) -> None:
+        """Leave what the operator gets after each run. Released versions have left nothing else."""
+        directory = self.top / ".etcd/pki" / name
+        directory.mkdir(parents=True, exist_ok=True)
+        urls = ",".join(f"https://{host}:2379" for host in hosts)
+        text = f"export ETCDCTL_ENDPOINTS={urls}\nexport ETCDCTL_CACERT='{place or directory}/ca.crt'\n"
+        (directory / "etcdctl.env").write_text(text)
+
+    def text(self, name: str = "etcd") -> str:
+        return (self.top / ".etcd/pki" / name / OWNER).read_text()
+
+
+@pytest.fixture
+def controller(tmp_path: Path) -> Controller:
+    return Controller(tmp_path)
+
+
+def formed(cluster: NamedCluster, *ids: str, **changes: t.Any) -> NamedCluster:
+    return dataclasses.replace(cluster, ids=ids, **changes)
+
+
+@pytest.mark.parametrize("order", list(itertools.permutations((PRODUCTION, STAGING))))
+@pytest.mark.parametrize("is_killed", [False, True], ids=["", "killed before the first start"])
+def test_two_clusters_of_one_name_have_their_own(
+    controller: Controller, order: tuple[NamedCluster, NamedCluster], is_killed: bool
+) -> None:
+    first, second = order
+    assert controller.run(first) == "etcd"
+    if not is_killed:
+        assert controller.run(formed(first, "c1")) == "etcd"
+    assert controller.run(second) == "etcd-2"
+    for cluster, cluster_id, name in ((second, "c2", "etcd-2"), (first, "c1", "etcd")):
+        assert controller.run(cluster) == name
+        assert controller.run(formed(cluster, cluster_id)) == name
+        text = controller.text(name)
+        assert json.loads(text)["ids"] == [cluster_id]
+        assert controller.run(formed(cluster, cluster_id)) == name
+        assert controller.text(name) == text
+
+
+def test_one_cluster_has_one_wherever_it_runs_from(controller: Controller, tmp_path: Path) -> None:
+    cluster = formed(PRODUCTION, "c1")
+    controller.run(cluster)
+    controller.run(formed(STAGING, "c2"))
+    (tmp_path / "more.yml").touch()
+    assert controller.run(dataclasses.replace(cluster, inventories=("more.yml",))) == "etcd"
+    shutil.copytree(tmp_path / ".etcd", tmp_path / "clone/.etcd")
+    clone = Controller(tmp_path / "clone")
+    for again in (cluster, dataclasses.replace(cluster, inventories=("hosts",), addresses=("10.9.0.1:2380",))):
+        assert clone.find(again) == "etcd"
+    assert clone.find(formed(STAGING, "c2")) == "etcd-2"
+
+
+@pytest.mark.parametrize(
+    ("changes", "name"),
+    [
+        pytest.param({"ids": ("c9",)}, "etcd", id="restored by hand"),
+        pytest.param({"ids": ("c9", "c1"), "addresses": ("10.9.0.1:2380",)}, "etcd", id="restored elsewhere"),
+        pytest.param({"ids": ()}, "etcd", id="all data is lost"),
+        pytest.param({"ids": (), "addresses": ("10.9.0.1:2380",)}, "etcd", id="all machines are new"),
+        pytest.param(
+            {"ids": (), "addresses": ("10.9.0.1:2380",), "inventories": ("staging.yml",)},
+            "etcd-2",
+            id="another cluster of another inventory",
+        ),
+        pytest.param({"ids": ("c1",), "cluster": "main"}, "etcd", id="it has another name now"),
+        pytest.param({"ids": (), "cluster": "main"}, "main", id="another cluster of the same inventory"),
+        pytest.param(
+            {"ids": ("c3",), "addresses": ("10.0.0.1:2382",), "inventories": ("events.yml",)},
+            "etcd-2",
+            id="a second server on the same host",
+        ),
+        pytest.param(
+            {"ids": (), "members": ("staging1",), "inventories": ("staging.yml",)},
+            "etcd-2",
+            id="another network with the same addresses",
+        ),
+    ],
+)
+def test_what_a_directory_is_found_by(controller: Controller, changes: dict[str, t.Any], name: str) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1", "10.0.0.2")
+    cluster = dataclasses.replace(PRODUCTION, **changes)
+    path = own_directory(f"{controller.top}/.etcd/pki/{cluster.cluster}", cluster)[0]
+    assert Path(path).name == name
+
+
+def test_it_is_not_guessed(controller: Controller) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    own = f"{controller.top}/.etcd/pki/etcd"
+    with pytest.raises(InvalidInput) as caught:
+        own_directory(own, dataclasses.replace(PRODUCTION, inventories=("staging.yml",)))
+    for part in ("prod.yml", "staging.yml", "etcd1, etcd2", "10.0.0.1:2380"):
+        assert part in str(caught.value)
+    assert [line.rpartition(" ")[2] for line in str(caught.value).splitlines()[1:]] == [
+        f"etcd_tls_dir={own}",
+        f"etcd_tls_dir={own}-2",
+    ], "a line for each way out"
+    (controller.top / ".etcd/pki/etcd" / OWNER).write_text("<<<<<<< HEAD\n{")
+    with pytest.raises(InvalidInput, match=r"cluster\.json cannot be read"):
+        own_directory(own, PRODUCTION)
+
+
+ELSEWHERE = dataclasses.replace(PRODUCTION, addresses=("10.9.0.1:2380", "10.9.0.2:2380"))
+"""The same inventory with other, blank machines."""
+SNAPSHOT = Identity(("c1",), PRODUCTION.addresses, PRODUCTION.members)
+
+
+@pytest.mark.parametrize(
+    ("place", "first_start", "restore"),
+    [
+        pytest.param("original", "etcd", "etcd", id="new machines after a disaster"),
+        pytest.param("copy", "", "", id="cp -r production staging"),
+        pytest.param("clone", "", "etcd", id="a clone of the repository"),
+        pytest.param("moved", "", "etcd", id="a project that has moved, and new machines"),
+    ],
+)
+def test_machines_that_nobody_knows(
+    controller: Controller, tmp_path: Path, place: str, first_start: str, restore: str
+) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1", "10.0.0.2")
+    there = controller
+    if place != "original":
+        ignored = shutil.ignore_patterns("elsewhere", *(["etcdctl.env"] if place == "clone" else []))
+        there = Controller(Path(shutil.copytree(controller.top, tmp_path / "elsewhere", ignore=ignored)))
+    if place == "moved":
+        shutil.rmtree(controller.top / ".etcd")
+    assert there.find(PRODUCTION) == "etcd", "hosts at known addresses"
+    assert there.find(formed(ELSEWHERE, "c1")) == "etcd", "members with a known ID"
+    assert there.find(ELSEWHERE) == first_start
+    assert there.find(ELSEWHERE, restored=SNAPSHOT) == restore
+    (there.top / "prod.yml").rename(there.top / "renamed.yml")
+    renamed = dataclasses.replace(PRODUCTION, inventories=("renamed.yml",))
+    assert there.find(renamed) == there.find(formed(renamed, "c1")) == "etcd"
+
+
+@pytest.mark.parametrize(
+    ("cluster", "restored", "found"),
+    [
+        pytest.param(ELSEWHERE, Identity(("c1",), (), ("etcd1",)), "etcd", id="new machines, a snapshot of 1.0"),
+        pytest.param(ELSEWHERE, SNAPSHOT, "etcd", id="new machines, a snapshot of later"),
+        pytest.param(ELSEWHERE, None, "", id="new machines, or another cluster"),
+        pytest.param(PRODUCTION, None, "etcd", id="the same machines"),
+        pytest.param(formed(STAGING, "c2"), None, "etcd-2", id="a cluster that does not accept it"),
+    ],
+)
+def test_a_directory_that_1_0_has_left(
+    controller: Controller, cluster: NamedCluster, restored: Identity | None, found: str
+) -> None:
+    controller.use("10.0.0.1", "10.0.0.2")
+    assert controller.find(cluster, restored=restored) == found
+
+
+def test_a_template_with_authorities_is_nobodys(controller: Controller) -> None:
+    """Each team has a clone, which lacks ``etcdctl.env``."""
+    directory = controller.top / ".etcd/pki/etcd"
+    directory.mkdir(parents=True)
+    assert controller.find(STAGING) == "etcd"
+    (directory / "ca.crt").touch()
+    assert controller.find(STAGING) == ""
+
+
+def test_new_machines_of_a_cluster_that_began_in_a_copy(controller: Controller) -> None:
+    """The copy of the other cluster's directory is still there."""
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1", place=controller.top / "production")
+    (controller.top / "production").mkdir()
+    copied = dataclasses.replace(STAGING, inventories=("prod.yml",))
+    claim(f"{controller.top}/.etcd/pki/etcd-2", formed(copied, "c2"))
+    controller.use("10.0.1.1", name="etcd-2")
+    assert controller.find(copied) == "etcd-2"
+    assert controller.find(dataclasses.replace(copied, addresses=("10.9.0.1:2380",))) == "etcd-2"
+
+
+def test_the_second_cluster_that_had_the_directory_is_restored(controller: Controller) -> None:
+    """Its applications have certificates of an authority that is now recorded for the first one."""
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1", "10.0.0.2")
+    blank = dataclasses.replace(STAGING, addresses=("10.9.0.1:2380",))
+    assert controller.find(blank) == "etcd-2"
+    path = f"{controller.top}/.etcd/pki/etcd"
+    restored = Identity(("c2",), (), ("etcd1",))
+    assert own_directory(path, blank, restored=restored, is_used=lambda _path: True) == (f"{path}-2", path)
+    assert controller.find(blank, restored=Identity(("c2",), STAGING.addresses, ("etcd1",))) == "etcd-2"
+    assert controller.find(blank, restored=SNAPSHOT) == "", "whose inventory is still there"
+
+
+def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
+    paths = [own_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)]
+    claim(paths[0], PRODUCTION)
+    with pytest.raises(Refused, match="is now that of another cluster: etcd1, etcd2"):
+        claim(paths[1], STAGING)
+    tried(
+        "plugin_utils/_controller_state/ownership.py",
+        "Run again.",
+        lambda: claim(paths[1], STAGING),
+        lambda: controller.run(STAGING),
+    )
+    assert controller.find(STAGING) == "etcd-2"
+
+
+def test_a_damaged_file(controller: Controller) -> None:
+    """As after a merge. Without it, the members tell whose the authorities are."""
+    cluster = formed(PRODUCTION, "c1")
+    controller.run(cluster)
+    file = controller.top / ".etcd/pki/etcd" / OWNER
+    correct = file.read_text()
+    file.write_text("<<<<<<< HEAD\n")
+
+    def find() -> None:
+        path = f"{controller.top}/.etcd/pki/etcd"
+        assert own_directory(path, cluster, lambda _path: True, is_used=lambda _path: True) == (path, "")
+
+    def corrected() -> None:
+        file.write_text(correct)
+        find()
+
+    def removed() -> None:
+        file.unlink()
+        find()
+
+    tried("plugin_utils/_controller_state/ownership.py", "Correct it, or remove it.", find, corrected, removed)
+
+
+def test_a_directory_of_a_released_version_goes_to_those_who_use_it(controller: Controller) -> None:
+    former = controller.top / ".etcd/pki/etcd"
+    former.mkdir(parents=True)
+    (former / "etcdctl.env").write_text("export ETCDCTL_ENDPOINTS=https://10.0.0.1:2379,https://10.0.0.2:2379\n")
+    assert controller.find(STAGING) == ""
+    assert controller.find(formed(STAGING, "c2"), accepts=["etcd"]) == "etcd"
+    assert controller.run(formed(PRODUCTION, "c1"), accepts=["etcd"]) == "etcd"
+    path = str(former)
+    assert own_directory(path, formed(STAGING, "c2"), lambda directory: directory == path) == (f"{path}-2", path)
+
+
+def test_a_chosen_directory_is_for_all(tmp_path: Path) -> None:
+    path = str(tmp_path / "pki")
+    for cluster in (PRODUCTION, STAGING):
+        assert own_directory(path, cluster) == (path, "")
+        claim(path, cluster)
+    assert not Path(path).exists()
+
+
+def test_a_cluster_that_has_lost_all_data_has_only_its_own_ids(controller: Controller) -> None:
+    controller.run(formed(PRODUCTION, "c2", "c1"))
+    pki, backups = (f"{controller.top}/.etcd/{name}/etcd" for name in ("pki", "backups"))
+    assert with_former_ids(PRODUCTION, pki).ids == ("c2", "c1")
+    assert with_former_ids(STAGING, pki).ids == ()
+    claim(backups, formed(PRODUCTION, "c2"))
+    assert own_copies(backups, STAGING, f"{pki}-2", reads=True) == f"{backups}-2", "copies there may not be its own"
+
+
+@pytest.mark.parametrize(
+    ("named", "inventories", "hosts", "found"),
+    [
+        ("etcd", ["staging.yml"], ["10.0.1.1"], "etcd-2"),
+        ("etcd", ["renamed.yml"], ["10.0.1.1"], "etcd-2"),
+        ("etcd", ["prod.yml"], ["10.0.0.1"], "etcd"),
+        ("etcd", ["events.yml"], ["10.0.0.1"], "etcd-3"),
+        ("etcd", ["events.yml", "prod.yml"], ["10.0.0.1"], "etcd"),
+        ("etcd", ["renamed.yml"], ["10.0.0.1"], ""),
+        ("etcd", ["apps.yml"], ["10.5.0.1"], ""),
+        ("etcd-2", ["apps.yml"], ["10.5.0.1"], "etcd-2"),
+    ],
+)
+def test_which_cluster_a_play_means(
+    controller: Controller, named: str, inventories: list[str], hosts: list[str], found: str
+) -> None:
+    """The third cluster is on the machines of the first one."""
+    events = dataclasses.replace(PRODUCTION, addresses=("10.0.0.1:2382",), inventories=("events.yml",))
+    for number, cluster in enumerate((PRODUCTION, STAGING, events)):
+        controller.run(formed(cluster, f"c{number}"))
+    hostvars = {
+        f"{host} in {name}": {"ansible_host": host, "inventory_file": f"/srv/{name}"}
+        for name in inventories
+        for host in hosts
+    }
+    path = f"{controller.top}/.etcd/pki"
+    if found:
+        assert directory_of_play(f"{path}/{named}", hostvars) == f"{path}/{found}"
+    else:
+        with pytest.raises(InvalidInput, match=r"can mean several clusters: .*events\.yml"):
+            directory_of_play(f"{path}/{named}", hostvars)
+        both = {**hostvars, "etcd1": {"ansible_host": "10.0.0.1", "inventory_file": "/srv/prod.yml"}}
+        tried(
+            "plugin_utils/_controller_state/ownership.py",
+            "Run with the inventory of the one you mean, too (-i).",
+            lambda: directory_of_play(f"{path}/{named}", hostvars),
+            lambda: directory_of_play(f"{path}/{named}", both),
+        )
+
+
+def test_a_cluster_that_was_made_anew_has_no_part_in_the_former_one(controller: Controller) -> None:
+    """It has the same directory, but not the backups."""
+    controller.run(formed(PRODUCTION, "c1"))
+    anew = formed(PRODUCTION, "c2")
+    assert with_former_ids(anew, f"{controller.top}/.etcd/pki/etcd").ids == ("c2",)
+    assert controller.run(anew) == "etcd"
+    assert json.loads(controller.text())["ids"] == ["c2"]
+
+
+def test_what_a_run_with_a_limit_does_not_see_stays(controller: Controller) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    text = controller.text()
+    claim(f"{controller.top}/.etcd/pki/etcd", formed(PRODUCTION, "c1", addresses=("10.0.0.1:2380",)), complete=False)
+    assert controller.text() == text
+
+
+def test_copies_of_snapshots_go_with_their_cluster(controller: Controller) -> None:
+    former = controller.top / ".etcd/backups/etcd"
+    former.mkdir(parents=True)
+    for name, cluster_id in (("a", "c1"), ("b", "c2")):
+        (former / f"{name}.db").write_bytes(b"1234")
+        fields = {"cluster": "etcd", "member": "etcd1", "version": "3.6.16", "revision": 5, "time": 1.0, "size": 4}
+        (former / f"{name}.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": cluster_id}))
+    cluster, pki = formed(STAGING, "c2"), f"{controller.top}/.etcd/pki/etcd-2"
+    assert own_copies(str(former), cluster, pki, reads=True) == str(former)
+    path = own_copies(str(former), cluster, pki)
+    claim_copies(path, cluster)
+    assert own_copies(str(former), cluster, pki, reads=True) == path
+    assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER]
+    assert sorted(file.name for file in former.iterdir()) == ["a.db", "a.db.json"]
+
+
+@pytest.mark.parametrize("name", ["etcd", "staging"])
+def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(controller: Controller, name: str) -> None:
+    production = controller.top / ".etcd/backups/etcd"
+    claim(str(production), formed(PRODUCTION, "c1"))
+    (production / "a.db").write_bytes(b"1234")
+    fields = {"cluster": "etcd", "member": "etcd1", "version": "3.6.16", "revision": 5, "time": 1.0, "size": 4}
+    (production / "a.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": "c1"}))
+    staging = dataclasses.replace(formed(STAGING, "c2", "c1"), cluster=name)
+    default, pki = str(production.with_name(name)), f"{controller.top}/.etcd/pki/{name}"
+    assert own_copies(default, staging, pki, reads=True) != str(production)
+    path = own_copies(default, staging, pki)
+    claim_copies(path, staging)
+    assert [file.name for file in Path(path).iterdir()] == [OWNER]
+    assert own_copies(default, staging, pki) == path, "the next backup uses the same directory"

@@ -1,0 +1,311 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import datetime as dt
+import os
+import stat
+import subprocess
+import threading
+from pathlib import Path
+
+import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import is_pair, make_key
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
+    KINDS,
+    PEERS,
+    Directory,
+    Update,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
+    urls_from_here,
+    write_operator_files,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
+from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, spec
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+    verify,
+)
+
+NOW = dt.datetime.now(dt.timezone.utc)
+CREATE = Update("etcd")
+
+
+def created(path: Path, vault: VaultLib | None = None) -> Directory:
+    directory = Directory(str(path / "pki"), vault)
+    assert directory.apply(CREATE, NOW)
+    return directory
+
+
+def digests(directory: Directory) -> list[str]:
+    trusts = directory.trusts()
+    assert trusts is not None
+    return [trusts[kind].digest for kind in KINDS]
+
+
+def test_created_once_with_private_keys(tmp_path: Path) -> None:
+    directory = Directory(str(tmp_path / "pki"))
+    assert directory.trusts() is None
+    assert directory.apply(CREATE, NOW)
+    before = digests(directory)
+    assert not directory.apply(CREATE, NOW)
+    assert digests(directory) == before
+    for kind in KINDS:
+        assert stat.S_IMODE(os.stat(f"{directory.path}/{kind}.key").st_mode) == 0o600
+        assert directory.authority(kind, NOW).certificate == (directory.trusts() or {})[kind].authority
+
+
+@pytest.mark.parametrize("moved", [0, 2, 4])
+@pytest.mark.parametrize("number", [0, 3, 5])
+def test_a_preview_while_another_host_creates_the_authorities(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, number: int, moved: int
+) -> None:
+    """The other one is at work when this one reads its file ``number``, and has moved some files to their places."""
+    directory, another, reads = Directory(str(tmp_path / "pki")), Directory(str(tmp_path / "pki")), iter(range(99))
+    read, replace, moves = Directory.read, os.replace, iter(range(99))
+
+    def stopping(source: str, target: str) -> None:
+        if "/.new/" in source and next(moves) == moved:
+            raise KeyboardInterrupt
+        replace(source, target)
+
+    def reading(one: Directory, name: str) -> str | None:
+        if one is directory and next(reads) == number:
+            with monkeypatch.context() as patched, contextlib.suppress(KeyboardInterrupt):
+                patched.setattr(os, "replace", stopping)
+                another.apply(CREATE, NOW)
+        return read(one, name)
+
+    monkeypatch.setattr(Directory, "read", reading)
+    preview = directory.preview(CREATE, NOW)
+    assert digests(preview) == digests(directory)
+    assert preview.authority("ca", NOW).certificate == directory.authority("ca", NOW).certificate
+
+
+def test_runs_at_the_same_time_create_one_authority(tmp_path: Path) -> None:
+    """Locks of the directory are as good between threads as between processes."""
+    together = threading.Barrier(8)
+
+    def apply(_run: int) -> list[str]:
+        directory = Directory(str(tmp_path / "pki"))
+        together.wait()
+        directory.apply(CREATE, NOW)
+        return digests(directory)
+
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        first, *others = pool.map(apply, range(8))
+    assert others == [first] * 7
+
+
+def test_an_update_that_was_killed_is_finished(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    directory = created(tmp_path)
+    before = digests(directory)
+    replace, moved = os.replace, []
+
+    def killed(source: str, destination: str) -> None:
+        if "/.new/" in source:
+            moved.append(source)
+            if len(moved) == 3:
+                raise KeyboardInterrupt
+        replace(source, destination)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(os, "replace", killed)
+        with pytest.raises(KeyboardInterrupt):
+            directory.apply(Update("etcd", replace=True), NOW)
+    after = digests(directory)
+    assert not set(after) & set(before)
+    for kind in KINDS:
+        directory.authority(kind, NOW)
+    assert not directory.apply(Update("etcd", replace=True), NOW), "the change is under way"
+    assert digests(directory) == after
+
+
+def test_a_new_authority_keeps_the_previous_one_accepted(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    before = directory.trusts() or {}
+    preview = directory.preview(Update("etcd", replace=True), NOW)
+    assert digests(preview) != digests(directory), "nothing is written"
+    directory.apply(Update("etcd", replace=True), NOW)
+    after = directory.trusts() or {}
+    for kind in KINDS:
+        assert after[kind].previous == (before[kind].authority,)
+        assert after[kind].crossed
+        assert len(directory.authority(kind, NOW).chain) == 1
+    directory.apply(Update("etcd", forget=True), NOW)
+    assert not (directory.trusts() or {})[PEERS].previous
+    assert not os.path.exists(f"{directory.path}/previous-{PEERS}.crt")
+
+
+@pytest.mark.long
+def test_an_authority_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Path) -> None:
+    """Whatever only trusts the previous one would reject certificates of the new one."""
+    company = tmp_path / "pki"
+    company.mkdir()
+    command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-days", "9000", "-subj", "/CN=company"]
+    command += ["-addext", "basicConstraints=critical,CA:TRUE,pathlen:0", "-keyout", "ca.key", "-out", "ca.crt"]
+    subprocess.run(command, cwd=company, check=True, capture_output=True)
+    directory = Directory(str(company))
+    now = dt.datetime.now(dt.timezone.utc)
+    directory.apply(CREATE, now)
+    write_operator_files(directory, ["https://a:2379"], now)
+    operator = directory.read("operator.crt")
+    directory.apply(Update("etcd", replace=True), now)
+    trusts = directory.trusts() or {}
+    assert trusts["ca"].previous
+    assert not trusts["ca"].crossed
+    write_operator_files(directory, ["https://a:2379"], now)
+    assert directory.read("operator.crt") == operator, "members do not accept another one yet"
+    assert not directory.authority("ca", now).chain
+    assert trusts[PEERS].crossed, "the collection's own may"
+    assert f"ETCDCTL_CACERT={company}/operator.ca.crt" in (company / "etcdctl.env").read_text()
+    both = [(company / f"{name}.crt").read_text() for name in ("ca", "previous-ca")]
+    assert (company / "operator.ca.crt").read_text() == "".join(both)
+
+
+def test_applications_that_only_trust_a_companys_root_accept_a_new_authority(tmp_path: Path) -> None:
+    root, issuing = (certificates.make_authority(name, NOW) for name in ("root", "issuing"))
+    own = certificates.Authority(certificates.cross_sign(root, issuing, NOW), issuing.key)
+    company = tmp_path / "pki"
+    company.mkdir()
+    for name, text in zip(("ca.crt", "ca.key"), certificates.write_authority(own)):
+        (company / name).write_text(text)
+    directory = Directory(str(company))
+    directory.apply(CREATE, NOW)
+    directory.apply(Update("etcd", replace=True), NOW)
+    signed = certificates.sign(directory.authority("ca", NOW), make_key()[1], ["a"], NOW)
+    assert verify(tmp_path, signed, root) == ""
+
+
+def test_a_lost_directory_starts_with_what_members_trust(tmp_path: Path) -> None:
+    lost = created(tmp_path / "lost").trusts() or {}
+    directory = Directory(str(tmp_path / "new"))
+    directory.apply(Update("etcd", replace=True, trusted={kind: one.text for kind, one in lost.items()}), NOW)
+    for kind, trust in (directory.trusts() or {}).items():
+        assert trust.previous == (lost[kind].authority,)
+        assert not trust.crossed, "its key is lost, too"
+
+
+def test_authorities_are_renewed_with_their_keys(tmp_path: Path) -> None:
+    directory = created(tmp_path)
+    later = NOW + dt.timedelta(days=11 * 365)
+    assert not directory.needs_renewal(directory.trusts() or {}, NOW)
+    assert directory.needs_renewal(directory.trusts() or {}, later)
+    key = directory.read("ca.key")
+    assert directory.apply(CREATE, later)
+    assert directory.read("ca.key") == key
+    assert not directory.needs_renewal(directory.trusts() or {}, later)
+
+
+def test_further_authorities_in_a_file_outlast_its_renewal(tmp_path: Path) -> None:
+    """Clients may have certificates of them."""
+    directory, company = created(tmp_path), created(tmp_path / "company").read("ca.crt") or ""
+    with Path(directory.path, "ca.crt").open("a") as file:
+        file.write(company)
+    for later in (NOW, NOW + dt.timedelta(days=11 * 365)):
+        assert directory.apply(CREATE, later) == (later != NOW)
+        assert company in (directory.trusts() or {})["ca"].text
+        directory.authority("ca", later)
+
+
+def test_new_authorities_survive_a_power_failure(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    synced: list[set[str]] = []
+    monkeypatch.setattr(f"{Directory.__module__}.sync", lambda path: synced.append(set(os.listdir(path))))
+    directory = created(tmp_path)
+    assert synced[-1] - {".lock"} == set(os.listdir(directory.path)) >= {"ca.key", "peer-ca.key"}
+
+
+def test_keys_are_encrypted_with_the_vault_password_of_the_run(tmp_path: Path) -> None:
+    vault = VaultLib([("default", VaultSecret(b"secret"))])
+    directory = created(tmp_path, vault)
+    assert Path(directory.path, "ca.key").read_text().startswith("$ANSIBLE_VAULT")
+    directory.authority("ca", NOW)
+    without = Directory(directory.path)
+    assert digests(without) == digests(directory), "a run that signs nothing needs no password"
+    with pytest.raises(InvalidInput, match="cannot be decrypted"):
+        without.authority("ca", NOW)
+
+
+def test_keys_of_runs_without_a_vault_password_are_encrypted_by_the_first_one_with_it(tmp_path: Path) -> None:
+    plain = created(tmp_path)
+    keys = [plain.read(f"{kind}.key") for kind in KINDS]
+    assert not plain.encrypt_keys()
+    directory = Directory(plain.path, VaultLib([("default", VaultSecret(b"secret"))]))
+    assert directory.encrypt_keys()
+    assert all(Path(plain.path, f"{kind}.key").read_text().startswith("$ANSIBLE_VAULT") for kind in KINDS)
+    assert [directory.read(f"{kind}.key") for kind in KINDS] == keys
+    assert not directory.encrypt_keys()
+
+
+def test_the_controller_gets_addresses_in_place_of_names_that_only_members_resolve() -> None:
+    for dns, expected in ((("ns1",), "https://[2001:db8::1]:2379"), ((), "https://etcd1.example.com:2379")):
+        by_dns = spec(
+            **BY_DNS, dns_hosts=dns, dns_addresses=("2001:db8::1",), connections=Connections(clients=("https",))
+        )
+        assert list(urls_from_here([by_dns], [desired_member(by_dns)])) == [expected]
+
+
+@pytest.mark.parametrize("key", [None, "of another clone"])
+def test_a_clone_of_the_directory_has_an_operator_of_its_own(tmp_path: Path, key: str | None) -> None:
+    vault = VaultLib([("default", VaultSecret(b"secret"))])
+    directory = created(tmp_path, vault)
+    write_operator_files(directory, ["https://a:2379"], NOW)
+    files = [Path(directory.path, f"operator.{ending}") for ending in ("crt", "key")]
+    ignored = Path(directory.path, ".gitignore").read_text().split()
+    assert not [path for path in files if not any(path.match(pattern) for pattern in ignored)]
+    files[1].unlink()
+    if key:
+        files[1].write_text(make_key()[0])
+    write_operator_files(Directory(directory.path), ["https://a:2379"], NOW)  # without the password to sign one
+    write_operator_files(directory, ["https://a:2379"], NOW)
+    assert is_pair(*(path.read_text() for path in files))
+    texts = [path.read_text() for path in files]
+    write_operator_files(directory, ["https://a:2379"], NOW)
+    assert [path.read_text() for path in files] == texts
+
+
+def test_authorities_from_variables_are_never_changed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    directory = created(tmp_path)
+    names = [f"{kind}.{ending}" for kind in KINDS for ending in ("crt", "key")]
+    given = Directory("", texts={name: directory.read(name) or "" for name in names})
+    assert digests(given) == digests(directory)
+    given.authority("ca", NOW)
+    with pytest.raises(Refused, match="etcd_tls_authorities"):
+        given.apply(Update("etcd", replace=True), NOW)
+
+
+def test_jobs_of_awx_create_authorities_only_where_they_are_kept(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    job, exposed = tmp_path / "runner", tmp_path / "srv"
+    (job / "project").mkdir(parents=True)
+    monkeypatch.chdir(job / "project")
+    monkeypatch.setenv("AWX_PRIVATE_DATA_DIR", "/tmp/awx")
+    monkeypatch.setattr("os.path.ismount", {"/", str(job), str(exposed)}.__contains__)
+    for lost in (job / "inventory/.etcd/pki/etcd", tmp_path / "not-exposed/pki"):
+        with pytest.raises(Refused, match="would be lost"):
+            Directory(str(lost)).apply(CREATE, NOW)
+        assert not lost.exists()
+    assert Directory(str(exposed / "pki/etcd")).apply(CREATE, NOW)
+
+
+def test_more_clients_are_accepted(tmp_path: Path) -> None:
+    directory, company = created(tmp_path), created(tmp_path / "company")
+    before = digests(directory)
+    (tmp_path / "pki/accepted").mkdir()
+    (tmp_path / "pki/accepted/company.crt").write_text(company.read("ca.crt") or "")
+    after = digests(directory)
+    assert after[0] != before[0]
+    assert after[1] == before[1], "not between members"
+    (tmp_path / "pki/accepted/company.crt").write_text("x")
+    with pytest.raises(InvalidInput, match=r"accepted/company\.crt"):
+        directory.trusts()

@@ -1,0 +1,209 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import datetime as dt
+import subprocess
+import typing as t
+from pathlib import Path
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.x509.oid import ExtendedKeyUsageOID
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedCertificate,
+    ObservedData,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_own, first_expiry
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+NOW = dt.datetime.now(dt.timezone.utc)
+SETTINGS = {
+    "listen-client-urls": "https://0.0.0.0:2379",
+    "advertise-client-urls": "https://etcd1.example.com:2379",
+    "cert-file": "/pki/server.crt",
+    "key-file": "/pki/server.key",
+    "trusted-ca-file": "/pki/ca.crt",
+}
+AUTHORITY, OTHER = (certificates.make_authority("company", NOW) for _number in range(2))
+SPEC = MemberSpec(
+    host="etcd1",
+    cluster="etcd",
+    name="etcd1",
+    address="10.0.0.1",
+    version="3.6.16",
+    release="/opt/etcd/3.6.16",
+    data_dir="/var/lib/etcd",
+    config_dir="/etc/etcd",
+    service="etcd",
+    machine="m",
+    settings=SETTINGS,
+)
+
+
+def signed(*names: str, authority: certificates.Authority = AUTHORITY, **options: t.Any) -> str:
+    return certificates.sign(authority, certificates.make_key()[1], names or ("etcd1.example.com",), NOW, **options)
+
+
+def observed(text: str, problem: str = "", *, running: bool = False) -> ObservedHost:
+    found = (
+        ObservedCertificate("/pki/server.crt", text, ("cert-file",), problem),
+        ObservedCertificate("/pki/ca.crt", certificates.to_pem(AUTHORITY.certificate), ("trusted-ca-file",)),
+    )
+    environment = desired_member(SPEC).environment
+    return ObservedHost(
+        nonce="",
+        system=ObservedSystem("m", "10.0.0.1", ("10.0.0.1",), "amd64", "Debian", "Debian", "12", "systemd"),
+        service=ObservedService("etcd", exists=running),
+        files=ObservedFiles(),
+        data=ObservedData("/var/lib/etcd", "", "absent"),
+        process=ObservedProcess(1, "/opt/etcd", environment, 0.0) if running else None,
+        certificates=found,
+    )
+
+
+@pytest.mark.parametrize(
+    ("text", "problem", "reason"),
+    [
+        (signed(), "", ""),
+        (signed("*.example.com"), "", ""),
+        (signed(), "does not fit its key /pki/server.key", "does not fit its key"),
+        (signed("b.example.com"), "", "is not valid for etcd1.example.com"),
+        (signed(server=False), "", "is not valid for both a server and a client"),
+        (signed(authority=OTHER), "", "was not issued by an authority in /pki/ca.crt"),
+        ("", "cannot be read: No such file or directory", "cannot be read"),
+    ],
+)
+def test_refused_before_a_server_starts_with_it(text: str, problem: str, reason: str) -> None:
+    errors, notes = check_own([SPEC], {"etcd1": observed(text, problem)}, NOW)
+    assert [reason in str(error) for error in errors] == ([True] if reason else [])
+    assert not notes
+
+
+def test_a_server_that_runs_with_it_is_left_alone() -> None:
+    later = NOW + dt.timedelta(days=1080)
+    host = observed(signed(), running=True)
+    errors, (note,) = check_own([SPEC], {"etcd1": host}, later)
+    assert not errors
+    assert "expires soon" in note
+    errors, (note,) = check_own([SPEC], {"etcd1": observed(signed())}, later)
+    assert not errors, "a short life is no error"
+    end = first_expiry(host)
+    assert end is not None
+    assert end - later < dt.timedelta(days=30)
+    assert first_expiry(dataclasses.replace(host, certificates=())) is None
+
+
+def test_authorities_that_etcd_cannot_read_are_refused_with_their_file() -> None:
+    host = observed(signed())
+    leaf, authority = host.certificates
+    host = dataclasses.replace(
+        host, certificates=(leaf, dataclasses.replace(authority, problem="is not in PEM format"))
+    )
+    ((error,), notes) = check_own([SPEC], {"etcd1": host}, NOW)
+    assert "trusted-ca-file: /pki/ca.crt is not in PEM format" in str(error)
+    assert not notes
+
+
+@pytest.mark.parametrize(("managed", "errors"), [(False, 1), (True, 0)])
+def test_the_user_of_the_new_unit_must_be_able_to_read_them(managed: bool, errors: int) -> None:
+    """The former unit may have run as root. Whatever runs as that user has read them."""
+    host = observed(signed(), running=True)
+    blocked = dataclasses.replace(host.certificates[0], obstacle="/pki (0700 of root:root)")
+    files = ObservedFiles(environment={"ETCD_NAME": "etcd1"} if managed else None)
+    host = dataclasses.replace(host, certificates=(blocked, host.certificates[1]), files=files)
+    problems, _notes = check_own([dataclasses.replace(SPEC, user="etcd")], {"etcd1": host}, NOW)
+    assert ["the user etcd cannot read /pki/server.crt, because of /pki" in str(error) for error in problems] == [
+        True
+    ] * errors
+
+
+def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
+    """Public authorities issue no others."""
+    authority = certificates.make_authority("public", NOW)
+    key = authority.key.public_key()
+    leaf = (
+        x509.CertificateBuilder()
+        .subject_name(x509.Name([]))
+        .issuer_name(authority.certificate.subject)
+        .public_key(key)
+        .serial_number(1)
+        .not_valid_before(NOW)
+        .not_valid_after(NOW + dt.timedelta(days=90))
+        .add_extension(x509.SubjectAlternativeName([x509.DNSName("etcd1.example.com")]), critical=True)
+        .add_extension(x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
+        .sign(authority.key, hashes.SHA256())
+    )
+    server = ObservedCertificate("/pki/server.crt", certificates.to_pem(leaf), ("cert-file",))
+    host = dataclasses.replace(observed(""), certificates=(server,))
+    for settings, errors in (
+        ({}, 1),
+        ({"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}, 0),
+    ):
+        spec = dataclasses.replace(SPEC, settings={**SETTINGS, **settings})
+        assert len(check_own([spec], {"etcd1": host}, NOW)[0]) == errors
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        (["-sha256"], ""),
+        (["-sha1"], "was signed with SHA1, which etcd rejects"),
+        (["-sha256", "-set_serial", "-5"], "cannot be read by etcd: its serial number is negative"),
+    ],
+)
+@pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
+def test_what_etcd_rejects_though_openssl_has_signed_it(tmp_path: Path, options: list[str], reason: str) -> None:
+    text, key = certificates.write_authority(AUTHORITY)
+    (tmp_path / "ca.crt").write_text(text)
+    (tmp_path / "ca.key").write_text(key)
+    (tmp_path / "extensions").write_text("subjectAltName=DNS:etcd1.example.com\nauthorityKeyIdentifier=keyid\n")
+    request = ["req", "-new", "-newkey", "rsa:2048", "-nodes", "-keyout", "key", "-subj", "/CN=a", "-out", "request"]
+    issue = ["x509", "-req", "-in", "request", "-CA", "ca.crt", "-CAkey", "ca.key", "-extfile", "extensions"]
+    for command in (request, [*issue, *([] if "-set_serial" in options else ["-CAcreateserial"]), *options]):
+        done = subprocess.run(["openssl", *command], cwd=tmp_path, check=True, capture_output=True, text=True)
+    later = dt.datetime.now(dt.timezone.utc) + dt.timedelta(minutes=5)
+    errors, _notes = check_own([SPEC], {"etcd1": observed(done.stdout)}, later)
+    assert [reason in str(error) for error in errors] == ([True] if reason else [])
+
+
+def test_files_to_replace() -> None:
+    def errors(leaf: str = "", authority: str = "") -> t.Any:
+        """With problems of these files."""
+        host = observed(signed(), leaf)
+        trusted = dataclasses.replace(host.certificates[1], problem=authority)
+        host = dataclasses.replace(host, certificates=(host.certificates[0], trusted))
+        return check_own([SPEC], {"etcd1": host}, NOW)[0]
+
+    tried(
+        "plugin_utils/_controller_state/tls/own.py",
+        "Replace it.",
+        lambda: errors(leaf="does not fit its key /pki/server.key"),
+        errors,
+    )
+    tried(
+        "plugin_utils/_controller_state/tls/own.py",
+        "Replace it.",
+        lambda: errors(authority="is not in PEM format"),
+        errors,
+    )
+
+
+def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:
+    host = {"etcd1": observed(signed(authority=OTHER))}
+    (error,), _notes = check_own([SPEC], host, NOW)
+    assert "was not issued by an authority in /pki/ca.crt" in error.problem
+    assert check_own([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == ([], [])

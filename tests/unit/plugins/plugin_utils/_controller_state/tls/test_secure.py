@@ -1,0 +1,676 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A cluster's way to TLS, to other authorities and back, as the plans of one run after the other take it.
+
+Members do what a plan says at once: they get the certificates, and then run with the settings.
+"""
+
+from __future__ import annotations
+
+import builtins
+import dataclasses
+import datetime as dt
+import shutil
+import typing as t
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedCertificate,
+    ObservedData,
+    ObservedEndpoint,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
+    AUTHORITY_LIFE,
+    Authority,
+    cross_sign,
+    make_authority,
+    make_key,
+    write_authority,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import KINDS, PEERS, Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.names import certificate_names
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import (
+    Secured,
+    host_files,
+    secure,
+    sign_for,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import check_tls, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import prepare_tls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+    CA,
+    IDENTIFIER,
+    authority_of_openssl,
+)
+
+NOW = dt.datetime.now(dt.timezone.utc)
+YEAR = dt.timedelta(days=365)
+
+
+class Cluster:
+    """Three members, and the directory of their authorities."""
+
+    def __init__(self, path: Path, **variables: t.Any) -> None:
+        self.now = NOW
+        self.behind = 0.0  # seconds by which the hosts' clocks are
+        self.temporary: tuple[str, ...] = ()  # addresses of each host
+        self.directory = Directory(str(path))
+        self.specs = [
+            MemberSpec(
+                host=f"etcd{number}",
+                cluster="etcd",
+                name=f"etcd{number}",
+                address=f"10.0.0.{number}",
+                version="3.6.16",
+                release="/opt/etcd/3.6.16",
+                data_dir="/var/lib/etcd",
+                config_dir="/etc/etcd",
+                service="etcd",
+                machine=f"m{number}",
+                tls_dir=str(path),
+            )
+            for number in (1, 2, 3)
+        ]
+        self.set(**variables)
+        self.keys = {spec.host: {leaf: make_key()[1] for leaf in ("peer", "server")} for spec in self.specs}
+        self.files: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
+        self.environments: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
+
+    def set(self, **variables: t.Any) -> None:
+        self.specs = [dataclasses.replace(spec, **variables) for spec in self.specs]
+
+    def observe(self) -> dict[str, ObservedHost]:
+        found = {}
+        for spec in self.specs:
+            environment = self.environments[spec.host]
+            running = bool(environment)
+            certificates = (
+                ObservedCertificate(f"/etc/etcd/tls/{name}", text, ("cert-file",) if name == "server.crt" else ())
+                for name, text in self.files[spec.host].items()
+            )
+            found[spec.host] = ObservedHost(
+                nonce=spec.host,
+                system=ObservedSystem(
+                    spec.host,
+                    spec.address,
+                    (spec.address, *self.temporary),
+                    "amd64",
+                    "Debian",
+                    "Debian",
+                    "12",
+                    "systemd",
+                    temporary=self.temporary,
+                ),
+                service=ObservedService("etcd", exists=running),
+                files=ObservedFiles(environment=environment or None),
+                data=ObservedData("/var/lib/etcd", "", "initialised" if running else "absent", member_id=spec.host),
+                process=ObservedProcess(1, "/opt/etcd/3.6.16/etcd", environment, 0.0) if running else None,
+                local=ObservedEndpoint("", healthy=True) if running else None,
+                certificates=tuple(certificates),
+                clock=self.now.timestamp() - self.behind,
+            )
+        return found
+
+    def plan(self, *, new_authority: bool = False, absent: t.Collection[str] = ()) -> Secured:
+        specs = [spec for spec in self.specs if spec.host not in absent]
+        observed = {host: found for host, found in self.observe().items() if host not in absent}
+        change = next_change(specs, observed, complete=not absent)
+
+        def secured() -> Secured:
+            return secure(
+                specs,
+                observed,
+                change,
+                self.directory,
+                self.now,
+                complete=not absent,
+                new_authority=new_authority,
+                refusals=Refusals("etcd"),
+            )
+
+        planned = secured()
+        if planned.update is not None:
+            self.directory.apply(planned.update, self.now)
+            planned = secured()
+        self.unfinished = change.unfinished or planned.needed.unfinished
+        return planned
+
+    def run(self, *, absent: t.Collection[str] = (), new_authority: bool = False) -> list[builtins.set[str]]:
+        """Plans until there is nothing more to do; what the members that restart change in each."""
+        rounds = []
+        for number in range(6):
+            planned = self.plan(new_authority=new_authority and not number, absent=absent)
+            for host, leaves in planned.needed.leaves.items():
+                self.certify(planned, host, leaves)
+            changed: set[str] = set()
+            for spec in planned.specs:
+                environment = desired_member(spec).environment
+                before = self.environments[spec.host]
+                if before != environment:
+                    changed |= {name for name in {*environment, *before} if before.get(name) != environment.get(name)}
+                    self.environments[spec.host] = environment
+            if not changed and not planned.needed.leaves:
+                break
+            rounds.append(changed)
+            if not self.unfinished:
+                break
+        return rounds
+
+    def certify(self, planned: Secured, host: str, leaves: t.Sequence[str]) -> None:
+        spec = next(spec for spec in planned.specs if spec.host == host)
+        digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
+        names = sorted(planned.needed.names[host].signed)
+        sign = sign_for(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
+        files = sign(self.keys[host])
+        for name in host_files(spec, self.observe()[host], desired_member(spec).environment).get("absent", []):
+            del self.files[host][name]
+        self.files[host].update(files)
+
+    def urls(self) -> builtins.set[tuple[str, str]]:
+        """The schemes for clients and peers that members listen with."""
+        return {
+            (
+                ",".join(dict.fromkeys(url.partition(":")[0] for url in found["ETCD_LISTEN_CLIENT_URLS"].split(","))),
+                found["ETCD_LISTEN_PEER_URLS"].partition(":")[0],
+            )
+            for found in self.environments.values()
+        }
+
+
+@pytest.fixture
+def cluster(tmp_path: Path) -> Cluster:
+    return Cluster(tmp_path / "pki")
+
+
+def test_a_new_cluster_gets_tls(cluster: Cluster) -> None:
+    assert len(cluster.run()) == 1
+    assert cluster.urls() == {("https", "https")}
+    assert cluster.run() == []
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [{"address": "127.0.0.1"}, {"listen_address": "127.0.0.1"}, {"settings": {"cert-file": "/c"}}],
+)
+def test_clusters_that_stay_without_it(tmp_path: Path, variables: dict[str, t.Any]) -> None:
+    cluster = Cluster(tmp_path / "pki", **variables)
+    cluster.run()
+    assert cluster.urls() == {("http", "http")}
+    assert not (tmp_path / "pki").exists()
+
+
+def test_a_new_cluster_without_a_directory_is_refused_and_an_older_one_goes_on(cluster: Cluster) -> None:
+    cluster.directory = Directory("")
+    with pytest.raises(PlanRefused, match=r"etcd_tls_dir is empty.* \[variable-invalid\]"):
+        cluster.run()
+    cluster.set(tls="false")
+    cluster.run()
+    cluster.set(tls="")
+    assert cluster.run() == []
+    assert cluster.urls() == {("http", "http")}
+
+
+def test_a_running_cluster_keeps_what_it_has(cluster: Cluster) -> None:
+    cluster.set(tls="false")
+    cluster.run()
+    for tls, urls in (("", ("http", "http")), ("optional", ("http,https", "https")), ("", ("http,https", "https"))):
+        cluster.set(tls=tls)
+        cluster.run()
+        assert cluster.urls() == {urls}
+
+
+@pytest.mark.parametrize("listens", ["https://10.0.0.1:2379,http://127.0.0.1:2381", "http://127.0.0.1:2379"])
+def test_another_listener_of_one_member_opens_no_other(cluster: Cluster, listens: str) -> None:
+    cluster.run()
+    cluster.specs[0] = dataclasses.replace(cluster.specs[0], settings={"listen-client-urls": listens})
+    assert cluster.run() == [{"ETCD_LISTEN_CLIENT_URLS"}]
+    assert cluster.run() == []
+    del cluster.environments["etcd1"]
+    assert cluster.urls() == {("https", "https")}
+
+
+def test_clients_are_never_cut_off_on_the_way(cluster: Cluster) -> None:
+    cluster.set(tls="false")
+    cluster.run()
+    for tls, rolls in (("optional", 2), ("true", 1), ("optional", 1), ("false", 2)):
+        cluster.set(tls=tls)
+        assert not next_change(cluster.specs, cluster.observe()).cut_off
+        assert len(cluster.run()) == rolls, tls
+        assert cluster.run() == []
+    assert cluster.urls() == {("http", "http")}
+    assert not any("TLS" in name or "CERT" in name for name in cluster.environments["etcd1"])
+    cluster.set(tls="true")
+    assert next_change(cluster.specs, cluster.observe()).cut_off == ("etcd1", "etcd2", "etcd3")
+
+
+def test_half_of_the_time_is_over(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.now = NOW + YEAR
+    assert cluster.run() == []
+    cluster.now = NOW + 2 * YEAR
+    assert cluster.run() == [set()], "certificates only, and no server restarts"
+    assert cluster.run() == []
+
+
+@pytest.mark.parametrize("days", [-2, 2])
+def test_nothing_is_signed_while_clocks_differ(cluster: Cluster, days: int) -> None:
+    cluster.run()
+    cluster.behind = days * 86400
+    assert cluster.run() == []
+    cluster.set(tls_names=("etcd.example.com",))
+    with pytest.raises(PlanRefused) as caught:
+        cluster.run()
+    assert {refusal.code for refusal in caught.value.refusals} == {"clocks-differ"}
+
+
+def test_an_authority_of_today_is_not_valid_on_hosts_whose_clocks_are_behind(cluster: Cluster) -> None:
+    company = Path(cluster.directory.path)
+    company.mkdir()
+    authority_of_openssl(company, CA, IDENTIFIER)
+    cluster.now, cluster.behind = dt.datetime.now(dt.timezone.utc), 600
+    with pytest.raises(PlanRefused, match="is 10 min behind"):
+        cluster.run()
+    cluster.behind = 0
+    assert cluster.run()
+
+
+def test_an_authority_that_may_not_sign_for_members_is_refused_before_anything_changes(cluster: Cluster) -> None:
+    company = Path(cluster.directory.path)
+    company.mkdir()
+    authority_of_openssl(company, CA, IDENTIFIER, "nameConstraints=critical,permitted;DNS:example.com")
+    before = sorted(path.name for path in company.iterdir())
+    cluster.now = dt.datetime.now(dt.timezone.utc)
+    with pytest.raises(InvalidInput, match="may not sign certificates for etcd1, localhost"):
+        cluster.run()
+    assert sorted(path.name for path in company.iterdir()) == before
+
+
+def test_an_intermediate_authority_that_expires_soon_is_named(cluster: Cluster) -> None:
+    """Only those who issued it can renew it."""
+    root, issuing = (make_authority(name, NOW) for name in ("root", "issuing"))
+    company = Path(cluster.directory.path)
+    company.mkdir()
+    for name, text in zip(
+        ("ca.crt", "ca.key"), write_authority(Authority(cross_sign(root, issuing, NOW), issuing.key))
+    ):
+        (company / name).write_text(text)
+    assert not cluster.plan().notes
+    cluster.now = NOW + AUTHORITY_LIFE - dt.timedelta(days=20)
+    (note,) = cluster.plan().notes
+    assert f"{company}/ca.crt expires on " in note
+
+
+def test_an_authority_is_renewed_at_half_of_its_time(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.now = NOW + 11 * YEAR
+    assert any("ETCD_TRUSTED_CA_FILE" in changed for changed in cluster.run())
+    assert cluster.run() == []
+
+
+@pytest.mark.parametrize("years", [2, 11])
+def test_what_can_wait_is_not_renewed_without_the_key(cluster: Cluster, years: int) -> None:
+    """A run with nothing to sign must be possible, such as one that brings the quorum back."""
+    cluster.run()
+    keys = [Path(cluster.directory.path, f"{kind}.key") for kind in KINDS]
+    texts = [key.read_text() for key in keys]
+    for key in keys:
+        key.unlink()
+    if years > 2:  # the members' certificates were renewed, but not yet the authorities
+        cluster.now = NOW + 9 * YEAR
+        for key, text in zip(keys, texts):
+            key.write_text(text)
+        cluster.run()
+        for key in keys:
+            key.unlink()
+    cluster.now = NOW + years * YEAR
+    hosts = {
+        host: dataclasses.replace(
+            found,
+            process=None,
+            local=None,
+            data=dataclasses.replace(found.data, wal_path="/var/lib/etcd/member/wal", cluster_id="c", last_index=9),
+        )
+        for host, found in cluster.observe().items()
+    }
+    stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
+    secured, _desired, made, _directory = prepare_tls(
+        stopped, lambda _path: cluster.directory, cluster.now, (), check_mode=True
+    )
+    assert made.kind == "cold-start"
+    assert "ca.key is missing" in secured.notes[0]
+    accepted = Path(cluster.directory.path, "accepted")
+    accepted.mkdir()
+    (accepted / "company.crt").write_text(cluster.directory.read("peer-ca.crt") or "")
+    assert cluster.run() == [{"ETCD_TRUSTED_CA_FILE"}], "nothing is signed for this, either"
+    cluster.now += 2 * YEAR
+    with pytest.raises(InvalidInput, match=r"ca\.key is missing"):
+        cluster.plan()
+
+
+def test_an_authority_that_has_ended_is_replaced(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.now = NOW + 21 * YEAR
+    cluster.run(new_authority=True)
+    assert cluster.run() == []
+
+
+def test_certificates_that_have_ended_come_first(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.now = NOW + 4 * YEAR
+    planned = cluster.plan()
+    assert planned.needed.expired
+    assert sorted(planned.needed.reasons) == ["etcd1", "etcd2", "etcd3"]
+    assert cluster.run() == [set()]
+
+
+@pytest.mark.parametrize("text", [None, "x"])
+def test_certificates_that_are_lost_come_first(cluster: Cluster, text: str | None) -> None:
+    cluster.run()
+    for files in cluster.files.values():
+        del files["peer.crt"]
+        files.update({} if text is None else {"peer.crt": text})
+    assert cluster.plan().needed.expired
+    assert cluster.run() == [set()]
+    assert not cluster.plan().needed.leaves
+
+
+def test_another_name(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.set(tls_names=("etcd.example.com",))
+    assert (
+        cluster.plan().needed.reasons["etcd1"]
+        == "server.crt is not valid for etcd.example.com; adds the names etcd.example.com"
+    )
+    assert cluster.run() == [set()]
+
+
+def test_a_new_authority(cluster: Cluster) -> None:
+    cluster.run()
+    rounds = cluster.run(new_authority=True)
+    assert [changed & {"ETCD_TRUSTED_CA_FILE", "ETCD_PEER_TRUSTED_CA_FILE"} for changed in rounds] == [
+        {"ETCD_TRUSTED_CA_FILE", "ETCD_PEER_TRUSTED_CA_FILE"},
+        {"ETCD_PEER_TRUSTED_CA_FILE"},
+    ]
+    assert cluster.run() == []
+    assert cluster.run(new_authority=True) == [], "as after a run that was killed"
+    (note,) = cluster.plan(new_authority=True).notes
+    assert "previous-ca.crt" in note
+    Path(cluster.directory.path, "previous-ca.crt").unlink()
+    assert cluster.run() == [{"ETCD_TRUSTED_CA_FILE"}]
+    assert not cluster.plan(new_authority=True).notes
+
+
+@pytest.mark.parametrize("proxy", [True, False])
+def test_a_proxy_keeps_the_files_with_which_it_would_start_again(cluster: Cluster, proxy: bool) -> None:
+    cluster.run()
+    former = [name for name in cluster.files["etcd3"] if "ca-" in name]
+    spec = cluster.plan(new_authority=True).specs[2]
+    observed = dataclasses.replace(cluster.observe()["etcd3"], process=None, files=ObservedFiles(proxy=proxy))
+    removed = host_files(spec, observed, desired_member(spec).environment).get("absent", [])
+    assert removed == ([] if proxy else former)
+
+
+def test_a_new_authority_waits_for_an_absent_member(cluster: Cluster) -> None:
+    """It trusts the previous authority alone, and must still be accepted when it comes back."""
+    cluster.run()
+    cluster.run(new_authority=True, absent=["etcd3"])
+    trusts = cluster.directory.trusts() or {}
+    assert all(trust.previous for trust in trusts.values())
+    cluster.run()
+    assert not (cluster.directory.trusts() or {})["peer-ca"].previous
+
+
+@pytest.mark.parametrize(("before", "after"), [("false", "optional"), ("optional", "false")])
+def test_members_stay_connected_to_an_absent_one(cluster: Cluster, before: str, after: str) -> None:
+    cluster.set(tls=before)
+    cluster.run()
+    absent = dict(cluster.environments["etcd3"])
+    cluster.set(tls=after)
+    cluster.run(absent=["etcd3"])
+    assert cluster.environments["etcd3"] == absent
+    for one in cluster.environments.values():
+        for other in cluster.environments.values():
+            assert other["ETCD_LISTEN_PEER_URLS"].startswith("http:") or one.get("ETCD_PEER_TRUSTED_CA_FILE")
+    cluster.run()
+    assert cluster.urls() == {("http,https", "https") if after == "optional" else ("http", "http")}
+
+
+def test_a_new_authority_without_the_former_one_waits_for_an_absent_member(cluster: Cluster, tmp_path: Path) -> None:
+    cluster.run()
+    former = cluster.environments["etcd3"]["ETCD_PEER_TRUSTED_CA_FILE"]
+    cluster.directory = Directory(str(tmp_path / "other"))
+    certificates = {host: cluster.files[host]["peer.crt"] for host in ("etcd1", "etcd2")}
+    cluster.run(new_authority=True, absent=["etcd3"])
+    assert cluster.environments["etcd3"]["ETCD_PEER_TRUSTED_CA_FILE"] == former
+    assert {host: cluster.files[host]["peer.crt"] for host in certificates} == certificates, "etcd3 accepts no others"
+    cluster.run()
+    assert len({found["ETCD_PEER_TRUSTED_CA_FILE"] for found in cluster.environments.values()}) == 1
+    assert all(cluster.files[host]["peer.crt"] != text for host, text in certificates.items())
+
+
+def test_two_controllers_begin_at_once(cluster: Cluster, tmp_path: Path) -> None:
+    """Each has got some of the hosts, and neither has started a server. The one that got the first host can go on."""
+    one, other = cluster.directory, Directory(str(tmp_path / "other"))
+    for directory, hosts in ((other, ("etcd2", "etcd3")), (one, ("etcd1",))):
+        cluster.directory = directory
+        planned = cluster.plan(new_authority=directory is one)
+        for host in hosts:
+            cluster.certify(planned, host, ("peer", "server"))
+    cluster.directory = other
+    with pytest.raises(PlanRefused) as caught:
+        cluster.plan()
+    assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}
+    cluster.directory = one
+    assert sorted(cluster.plan().needed.leaves) == ["etcd1", "etcd2", "etcd3"], "each host is asked before a start"
+    assert len(cluster.run()) == 1
+    assert cluster.run() == []
+
+
+def test_a_lost_directory(cluster: Cluster, tmp_path: Path) -> None:
+    cluster.run()
+    cluster.directory = Directory(str(tmp_path / "empty"))
+    with pytest.raises(PlanRefused) as caught:
+        cluster.plan()
+    assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}
+    assert "etcd_tls_authorities" in str(caught.value), "the way for jobs without files"
+    cluster.run(new_authority=True)
+    (trust,) = {cluster.files[host]["server.crt"] for host in ("etcd1",)}
+    assert trust, "applications trust the previous authority alone, so its certificates stay"
+    before = cluster.files["etcd1"]["server.crt"]
+    Path(cluster.directory.path, "previous-ca.crt").unlink()
+    cluster.run()
+    assert cluster.files["etcd1"]["server.crt"] != before
+    assert cluster.run() == []
+
+
+@pytest.mark.parametrize("lost", [True, False])
+def test_nobody_joins_with_a_certificate_that_members_do_not_accept_yet(
+    cluster: Cluster, tmp_path: Path, lost: bool
+) -> None:
+    """Members join before others restart. They accept a new authority at once if the previous one has signed it."""
+    cluster.run()
+    cluster.environments["etcd3"], cluster.files["etcd3"] = {}, {}
+    if not lost:
+        assert cluster.plan(new_authority=True).needed.leaves
+        return
+    cluster.directory = Directory(str(tmp_path / "empty"))
+    with pytest.raises(PlanRefused, match="etcd3 cannot join yet"):
+        cluster.plan(new_authority=True)
+    assert not (tmp_path / "empty").exists()
+    *members, new = cluster.specs
+    cluster.specs = members
+    cluster.run(new_authority=True)
+    cluster.specs = [*members, new]
+    assert cluster.run()
+
+
+@pytest.mark.parametrize("text", [None, "x"])
+@pytest.mark.parametrize("hosts", [("etcd1",), ("etcd1", "etcd2", "etcd3")])
+def test_members_whose_authorities_are_lost_or_damaged_get_no_new_one(
+    cluster: Cluster, tmp_path: Path, hosts: t.Sequence[str], text: str | None
+) -> None:
+    """They would reject each other."""
+    cluster.run()
+    for files in map(cluster.files.__getitem__, hosts):
+        for name in [name for name in files if "ca-" in name]:
+            del files[name]
+            files.update({name: text} if text else {})
+    directory, cluster.directory = cluster.directory, Directory(str(tmp_path / "empty"))
+    with pytest.raises(PlanRefused) as caught:
+        cluster.plan()
+    assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}
+    cluster.directory = directory
+    cluster.run()
+    assert cluster.run() == []
+
+
+def test_certificates_to_renew_wait_for_a_new_authority_that_members_accept(cluster: Cluster, tmp_path: Path) -> None:
+    """The directory was lost, so the former authority has not signed the new one."""
+    cluster.run()
+    cluster.now = NOW + 2 * YEAR
+    cluster.directory = Directory(str(tmp_path / "empty"))
+    assert set(cluster.plan(new_authority=True).needed.leaves.values()) == {()}
+    cluster.run(new_authority=True)
+    assert cluster.run() == []
+
+
+def test_a_directory_of_another_authority_replaces_none(cluster: Cluster, tmp_path: Path) -> None:
+    """Members would reject each other with its certificates."""
+    cluster.run()
+    directory = cluster.directory
+    Cluster(tmp_path / "other").run()
+    cluster.directory = Directory(str(tmp_path / "other"))
+    for new_authority in (False, True):
+        with pytest.raises(PlanRefused) as caught:
+            cluster.plan(new_authority=new_authority)
+        assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}
+    cluster.directory = directory
+    assert cluster.run() == []
+
+
+@pytest.mark.long
+def test_clusters_with_a_common_directory_change_one_after_the_other(cluster: Cluster, tmp_path: Path) -> None:
+    """The first one removes the peers' previous authority from there, which members of the other still have."""
+    other = Cluster(Path(cluster.directory.path))
+    for each in (cluster, other):
+        each.run()
+    shutil.copytree(cluster.directory.path, tmp_path / "copy")
+    cluster.run(new_authority=True)
+
+    planned = other.plan()
+    for host, leaves in planned.needed.leaves.items():
+        assert "peer" not in leaves, "members would reject each other"
+        other.certify(planned, host, leaves)
+    other.environments["etcd1"] = desired_member(planned.specs[0]).environment
+    cluster.run()  # the other run was killed meanwhile
+    assert not any("peer" in leaves for leaves in other.plan().needed.leaves.values())
+    other.run()
+    for each in (cluster, other):
+        each.run()
+        assert each.run() == []
+    assert not (cluster.directory.trusts() or {})[PEERS].previous
+
+    cluster.directory = Directory(str(tmp_path / "copy"))
+    with pytest.raises(PlanRefused) as caught:
+        cluster.plan()
+    assert {refusal.code for refusal in caught.value.refusals} == {"authority-missing"}, "the copy is older"
+
+
+def test_names_are_in_the_certificate_or_refused(cluster: Cluster) -> None:
+    cluster.run()
+    cluster.set(tls_names=("*.example.com", "Bücher.example", "2001:DB8::0:1"))
+    planned = cluster.plan()
+    names = planned.needed.names["etcd1"]
+    assert {"*.example.com", "xn--bcher-kva.example", "2001:db8::1"} <= names.required <= names.signed
+    assert "xn--bcher-kva.example" in planned.needed.reasons["etcd1"]
+    assert not list(check_tls(planned.specs[0]))
+
+    wrong = ("https://etcd.example.com", "etcd.example.com:2379", "straße.example")
+    errors = list(check_tls(dataclasses.replace(planned.specs[0], tls_names=wrong)))
+    assert [name in str(error) for name, error in zip(wrong, errors)] == [True] * 3
+
+
+@pytest.mark.parametrize(
+    ("listens", "missing"), [("", []), ("0.0.0.0", ["10.9.0.1"]), ("::", ["10.9.0.1", "2001:db8::1"])]
+)
+def test_a_certificate_has_all_addresses_that_its_member_listens_on(
+    cluster: Cluster, listens: str, missing: list[str]
+) -> None:
+    """Also those that the host got later, but for temporary ones."""
+    cluster.run()
+    cluster.set(listen_address=listens)
+    observed = cluster.observe()["etcd1"]
+    system = dataclasses.replace(
+        observed.system, addresses=("10.9.0.1", "2001:db8::1", "2001:db8::feed"), temporary=("2001:db8::feed",)
+    )
+    hosts = {**cluster.observe(), "etcd1": dataclasses.replace(observed, system=system)}
+    required = certificate_names(cluster.specs, hosts, cluster.directory.trusts() or {})["etcd1"].required
+    assert sorted(required & {*system.addresses}) == missing
+
+
+BEFORE_3_6, SINCE_3_6 = (f"ETCD_{prefix}PEER_SKIP_CLIENT_SAN_VERIFICATION" for prefix in ("EXPERIMENTAL_", ""))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("version", "name"),
+    [("3.4.23", BEFORE_3_6), ("3.5.35", BEFORE_3_6), ("3.6.16", SINCE_3_6), ("3.7.3", SINCE_3_6)],
+)
+@pytest.mark.parametrize("address", ["2001:db8::1", "etcd.example.com"])
+def test_peers_accept_connections_from_temporary_addresses(
+    cluster: Cluster, version: str, name: str, address: str
+) -> None:
+    """A certificate has those of the day on which it was issued."""
+    cluster.set(address=address, version=version)
+    cluster.run()
+    cluster.temporary = ("2001:db8::feed",)
+    assert cluster.run() == [{name}]
+    assert {found[name] for found in cluster.environments.values()} == {"true"}
+    cluster.temporary = ()
+    assert cluster.run() == [], "they are back soon"
+
+
+def test_peers_by_ipv4_or_without_tls_check_nothing_else(cluster: Cluster) -> None:
+    cluster.temporary = ("2001:db8::feed",)
+    cluster.run()
+    assert not any(SINCE_3_6 in found for found in cluster.environments.values())
+    cluster.set(address="2001:db8::1", tls="false")
+    cluster.run()
+    assert not any(SINCE_3_6 in found for found in cluster.environments.values())
+
+
+@pytest.mark.parametrize("name", [BEFORE_3_6, SINCE_3_6])
+def test_the_users_check_of_peers_addresses_wins(cluster: Cluster, name: str) -> None:
+    """3.6 knows both names, and exits if it gets both."""
+    setting = name.replace("ETCD_", "", 1).replace("_", "-").lower()
+    cluster.temporary = ("2001:db8::feed",)
+    cluster.set(address="2001:db8::1", settings={setting: False})
+    cluster.run()
+    (chosen,) = {(found.get(BEFORE_3_6), found.get(SINCE_3_6)) for found in cluster.environments.values()}
+    assert chosen == (("false", None) if name == BEFORE_3_6 else (None, "false"))
+
+
+def test_a_member_without_peers_is_not_restarted_to_accept_them(cluster: Cluster) -> None:
+    """A new one accepts them from the start."""
+    cluster.specs = cluster.specs[:1]
+    cluster.set(address="2001:db8::1")
+    cluster.run()
+    cluster.temporary = ("2001:db8::feed",)
+    assert cluster.run() == []
+    cluster.environments["etcd1"] = {}
+    cluster.run()
+    assert cluster.environments["etcd1"][SINCE_3_6] == "true"

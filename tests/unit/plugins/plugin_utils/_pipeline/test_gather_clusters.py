@@ -1,0 +1,211 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hosts whose variables depend on their cluster, from the observation to the plan, with the role's own variables."""
+
+from __future__ import annotations
+
+import dataclasses
+import random
+import typing as t
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.task import Task
+from ansible.template import Templar
+
+from ansible_collections.quorum.etcd.plugins.action import observe, plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import NEWEST
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import gather, version_at
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, new_releases
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
+from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.roles import variables
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+
+ROLE = Path(__file__).parents[5] / "roles" / "etcd"
+HOSTS = ["etcd1", "etcd2", "etcd3"]
+OBSERVE = {"spec": "__etcd_spec"}
+
+
+class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
+    raw_get = dict.__getitem__
+
+
+def observations(members: int, version: str = "3.6.16") -> dict[str, ObservedHost]:
+    """Three hosts, of which the first have the members of a cluster."""
+    formed, blank = World(members, random.Random(3)), World(3, random.Random(4))
+    if members:
+        run(formed, [make_desired(number + 1, version=version) for number in range(members)], PlanOptions("etcd"))
+    hosts = [formed.observe(host) for host in formed.hosts]
+    return dict(zip(HOSTS, [*hosts, *(blank.observe(host) for host in blank.hosts[members:])]))
+
+
+def role(host: str, hostvars: HostVars, **given: t.Any) -> dict[str, t.Any]:
+    """The variables of a task in the role."""
+    known = {
+        "hostvars": hostvars,
+        "inventory_hostname": host,
+        "ansible_play_hosts": HOSTS,
+        "ansible_play_hosts_all": HOSTS,
+        "ansible_search_path": [str(ROLE)],
+    }
+    return variables("etcd", **{**known, **given})
+
+
+def act(module: t.Any, options: dict[str, t.Any], variables: dict[str, t.Any], shown: t.Any = None) -> t.Any:
+    loader, task = DataLoader(), Task()
+    task.args = options
+    connection = mock.Mock(**{"get_option_and_origin.return_value": (True, "ansible.cfg")})
+    plugin = module.ActionModule(task, connection, mock.Mock(), loader, Templar(loader, variables), mock.Mock())
+    plugin._is_pipelining_enabled = lambda _style: False
+    with mock.patch.object(plugin, "_execute_module", return_value=shown):
+        return plugin.run(task_vars=variables)
+
+
+def known_to_the_plan(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> Cluster:
+    theirs = HostVars({host: {} for host in shown})
+    for host, observed in shown.items():
+        result = {"server": encode(observed)}
+        theirs[host]["__etcd_observed"] = act(observe, OBSERVE, role(host, theirs, **given), result)
+
+    def variables_of(host: str) -> TaskVariables:
+        return TaskVariables(Templar(DataLoader()), {**role(host, theirs, **given), **theirs[host]})
+
+    known = role("etcd1", theirs, **given)
+    loader = DataLoader()
+    plugin = plan.ActionModule(Task(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
+    with mock.patch.object(plan, "variables_in", return_value=variables_of):
+        made = plugin._run({"operation": "converge", "hosts": HOSTS, "other_hosts": (), "spec": "__etcd_spec"}, known)
+    return gather("etcd", made.hosts, made.errors.get("etcd", ()), made.evaluate)
+
+
+def test_variables_are_validated_before_the_host_is_observed() -> None:
+    theirs = HostVars({host: {} for host in HOSTS})
+    result = act(observe, OBSERVE, role("etcd1", theirs, etcd_client_port="x"), {"server": "not asked"})
+    assert "etcd_client_port" in result["msg"]
+
+
+def specs(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> dict[str, MemberSpec]:
+    return {spec.host: spec for spec in known_to_the_plan(shown, **given).specs}
+
+
+def test_a_new_cluster_gets_the_newest_release() -> None:
+    found = specs(observations(0))
+    assert {(spec.version, spec.release) for spec in found.values()} == {(NEWEST, f"/opt/etcd/{NEWEST}")}
+
+
+@pytest.mark.parametrize("unset", ["", None])
+def test_a_cluster_keeps_its_version_and_hosts_join_with_it(unset: str | None) -> None:
+    found = specs(observations(2), etcd_version=unset)
+    assert {(spec.version, spec.release) for spec in found.values()} == {("3.6.16", "/opt/etcd/3.6.16")}
+
+
+def test_variables_that_use_the_version_follow_it() -> None:
+    only_new = trust_as_template("{{ {'snapshot-count': 7} if etcd_version is version('3.7', '>=') else {} }}")
+    found = specs(observations(2), etcd_deployment="podman", etcd_settings=only_new)
+    assert {spec.release for spec in found.values()} == {"gcr.io/etcd-development/etcd:v3.6.16"}
+    assert {str(spec.settings) for spec in found.values()} == {"{}"}
+
+
+def test_a_version_that_is_set_counts() -> None:
+    found = specs(observations(2), etcd_version="3.6.14")
+    assert {(spec.version, spec.release) for spec in found.values()} == {("3.6.14", "/opt/etcd/3.6.14")}
+
+
+def test_each_version_on_the_way_has_its_release_and_settings() -> None:
+    """Also on a host that only joins. Settings that depend on the version are not written for the last one alone."""
+    gates = "{{ {'InitialCorruptCheck': true} if etcd_version is version('3.7', '>=') else omit }}"
+    given = {"corrupt-check-time": "1h", "max-learners": 2, "feature-gates": trust_as_template(gates)}
+    cluster = known_to_the_plan(observations(2, "3.4.45"), etcd_version="3.7.3", etcd_settings=given)
+    gate = {"feature-gates": {"InitialCorruptCheck": True}}
+    expected = [
+        ("3.5.35", {"experimental-corrupt-check-time": "1h"}),
+        ("3.6.16", {"corrupt-check-time": "1h", "max-learners": 2}),
+        ("3.7.3", {"corrupt-check-time": "1h", "max-learners": 2, **gate}),
+    ]
+    for specs_of_step, (version, settings) in zip([cluster.specs, *cluster.later], expected):
+        assert [spec.host for spec in specs_of_step] == HOSTS
+        assert {(spec.version, spec.release) for spec in specs_of_step} == {(version, f"/opt/etcd/{version}")}
+        assert all(spec.settings == settings for spec in specs_of_step)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("variable", "deployment"), [("etcd_release_sources", "systemd"), ("etcd_image_sources", "docker")]
+)
+def test_each_release_is_installed_from_its_own_sources(variable: str, deployment: str) -> None:
+    given = {variable: [trust_as_template("mirror.example/{{ etcd_version }}")], "etcd_deployment": deployment}
+    shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, "3.5.35").items()}
+    cluster = known_to_the_plan(shown, etcd_version="3.7.3", **given)
+    turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the cluster can spare it"),)
+    releases = new_releases(desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False)
+    found = [(release["version"], release["sources"]) for release in releases]
+    assert found == [(version, [f"mirror.example/{version}"]) for version in ("3.6.16", "3.7.3")]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("version", "given", "steps"),
+    [
+        ("3.5.35", {}, ["3.6.16"]),
+        ("3.4.45", {"etcd_upgrade_through": ["3.5.33", "3.6.14"]}, ["3.5.33", "3.6.14"]),
+        ("3.5.18", {"etcd_version": "3.6.16"}, ["3.5.35"]),
+        ("3.6.16", {}, []),
+        ("3.5.35", {"etcd_install": "existing"}, []),
+        ("3.5.35", {"etcd_version": ""}, []),
+    ],
+)
+def test_versions_on_the_way(version: str, given: dict[str, t.Any], steps: list[str]) -> None:
+    cluster = known_to_the_plan(observations(3, version), **{"etcd_version": "3.7.3", **given})
+    *on_the_way, _desired = [{spec.version for spec in specs} for specs in (cluster.specs, *cluster.later)]
+    assert on_the_way == [{step} for step in steps]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("change", ["no quorum", "not managed"])
+def test_the_present_version_comes_first_without_a_quorum_or_files(change: str) -> None:
+    shown = observations(3, "3.5.35")
+    for host, observed in shown.items():
+        files = dataclasses.replace(observed.files, environment=None)
+        changes: dict[str, t.Any] = {"local": None} if change == "no quorum" else {"files": files}
+        shown[host] = dataclasses.replace(observed, **changes)
+    cluster = known_to_the_plan(shown, etcd_version="3.7.3")
+    assert [specs[0].version for specs in (cluster.specs, *cluster.later)] == ["3.5.35", "3.6.16", "3.7.3"]
+
+
+def test_no_step_takes_a_member_back() -> None:
+    """Nor beyond what is desired for a host."""
+    assert version_at("3.5.35", "3.7.3", "3.5.40") == "3.5.40"
+    assert version_at("3.6.16", "3.6.11", "3.5.35") == "3.6.11"
+    assert version_at("3.6.16", "3.7.3", "") == "3.6.16"
+
+
+def test_a_version_that_nothing_says_is_asked_for() -> None:
+    shown = observations(1)
+    files = dataclasses.replace(shown["etcd1"].files, release="/usr/bin")
+    shown["etcd1"] = dataclasses.replace(shown["etcd1"], process=None, local=None, files=files, releases=())
+    errors = [str(error) for error in known_to_the_plan(shown).errors]
+    assert len(errors) == len(HOSTS)
+    assert errors[0].startswith("etcd1: etcd_version: is empty.")
+
+
+def test_a_host_joins_in_the_network_of_the_members() -> None:
+    """Its inventory may name another address, which is not where the members reach each other."""
+    shown = {}
+    for number, (host, one) in enumerate(observations(2).items(), 1):
+        addresses = (f"10.0.0.{number}", f"192.0.2.{number}")
+        system = dataclasses.replace(one.system, addresses=addresses, default_address=addresses[0])
+        shown[host] = dataclasses.replace(one, system=system)
+    reached_at = trust_as_template("192.0.2.{{ inventory_hostname[-1] }}")
+    found = specs(shown, ansible_host=reached_at)
+    assert [spec.address for spec in found.values()] == ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
+    apart = specs(shown, ansible_host=reached_at, etcd_address=reached_at)
+    assert apart["etcd3"].address == "192.0.2.3", "it was asked for"

@@ -1,0 +1,111 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import random
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
+    Cluster,
+    collect_members,
+    etcdctl_environment,
+    host_plan,
+    is_idle,
+    result_of,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    BACKUP,
+    DEFRAGMENT,
+    DESTROY,
+    SWITCHOVER,
+    USAGE,
+    HostPlan,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
+from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+
+
+def only_host_plan(cluster_plan: Plan, cluster: Cluster) -> HostPlan:
+    """Return the plan for the host of a cluster with one member."""
+    (desired,) = map(desired_member, cluster.specs)
+    return host_plan(desired, cluster_plan, cluster, collect_members(cluster, [desired]), at_once=True)
+
+
+@pytest.mark.parametrize("version", ["3.6", "latest"])
+@pytest.mark.parametrize("operation", [BACKUP, DEFRAGMENT, DESTROY, USAGE])
+def test_the_version_does_not_matter_to_operations_on_what_runs(operation: str, version: str) -> None:
+    world = World(1, random.Random(1))
+    run(world, [make_desired(1)], PlanOptions("etcd"))
+    member = spec(1, version=version)
+    observed = {"etcd1": world.observe(world.hosts[0])}
+    cluster = Cluster("etcd", (member,), observed, (), (), operation=operation)
+    planned = only_host_plan(Plan("etcd", operation, ()), cluster)
+    assert planned.kind == operation
+
+
+@pytest.mark.parametrize(
+    ("actions", "every", "installs"),
+    [
+        (["backup"], "", True),
+        (["provide", "prepare"], "", True),
+        (["restore-keys"], "", True),
+        (["bootstrap"], "", True),
+        (["prepare"], "", False),
+        ([], "1h", True),
+        ([], "", False),
+    ],
+)
+def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[str], every: str, installs: bool) -> None:
+    """Before any turn, also on new machines: only those with a timer have it already."""
+    world = World(1, random.Random(1))
+    observed = {"etcd1": world.observe(world.hosts[0])}
+    for names in (("RESTIC_REPOSITORY",), ()):
+        member = spec(1, backup_restic=names)
+        planned = only_host_plan(Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()))
+        steps = ({}, *({"action": action} for action in actions))
+        planned = dataclasses.replace(planned, steps=steps, schedule={"every": every} if every else {})
+        assert result_of(planned)["restic"] == (installs and bool(names))
+
+
+@pytest.mark.parametrize(("settings", "skips"), [({"auto-tls": True}, True), ({}, False)])
+def test_etcdctl_does_not_verify_what_nobody_has_signed(settings: dict[str, object], skips: bool) -> None:
+    desired = desired_member(spec(1, settings=settings))
+    environment = etcdctl_environment(desired, {}, [])
+    assert environment.get("ETCDCTL_INSECURE_SKIP_TLS_VERIFY") == ("true" if skips else None)
+
+
+@pytest.mark.parametrize("stands_by", [False, True])
+def test_only_members_that_serve_take_backups(stands_by: bool) -> None:
+    """A learner would fail each time: it does not list the members."""
+    world = World(1, random.Random(1))
+    run(world, [make_desired(1)], PlanOptions("etcd"))
+    member = spec(1, datacenter="ams", stands_by=stands_by, backup_every="1h")
+    observed = {"etcd1": world.observe(world.hosts[0])}
+    cluster = Cluster("etcd", (member,), observed, (), ())
+    planned = only_host_plan(Plan("etcd", "nothing", ()), cluster)
+    assert bool(planned.schedule) != stands_by
+
+
+def test_a_change_of_sides_that_was_interrupted_is_finished() -> None:
+    """The votes have changed, but the former voters do not stand by yet."""
+    world = World(1, random.Random(1))
+    member = spec(1, datacenter="ams")
+    cluster = Cluster("etcd", (member,), {"etcd1": world.observe(world.hosts[0])}, (), (), operation=SWITCHOVER)
+    nothing = Plan("etcd", "nothing", ())
+    planned = only_host_plan(nothing, cluster)
+    assert planned.again == ("etcd1",)
+    assert not is_idle(planned)
+    assert not only_host_plan(nothing, cluster._replace(round=1)).again
+
+
+def test_etcdctl_reaches_a_member_that_stands_by() -> None:
+    desired = desired_member(spec(1, datacenter="ams", stands_by=True, tls="none"))
+    assert desired.client_urls != ("http://127.0.0.1:2379",)
+    assert etcdctl_environment(desired, {}, [])["ETCDCTL_ENDPOINTS"] == "http://127.0.0.1:2379"

@@ -1,0 +1,201 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What ends each finding."""
+
+from __future__ import annotations
+
+import dataclasses
+from pathlib import Path
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPeer
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, findings_of
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import (
+    DAY,
+    HOUR,
+    NOW,
+    server,
+    writes,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+
+def check(*servers: Server) -> None:
+    for finding in findings_of("main", servers):
+        raise QuorumError(finding.reason, remedy=finding.remedy)
+
+
+def test_data_in_a_volume() -> None:
+    def with_data(path: str) -> None:
+        member = server()
+        data = dataclasses.replace(member.host.data, path=path)
+        check(member._replace(host=dataclasses.replace(member.host, data=data)))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Set etcd_data_dir to a directory outside its volumes, such as /var/lib/etcd, and run quorum.etcd.site.",
+        lambda: with_data("/var/lib/docker/volumes/kv/_data"),
+        lambda: with_data("/var/lib/etcd"),
+    )
+
+
+def test_open_files() -> None:
+    def with_files(count: float, limit: float) -> None:
+        check(server(metrics={"process_open_fds": count, "process_max_fds": limit}))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Let the clients with the most connections close some, or raise the limit of the service.",
+        lambda: with_files(900, 1000),
+        lambda: with_files(300, 1000),
+        lambda: with_files(900, 65536),
+    )
+
+
+def test_a_busy_machine() -> None:
+    tried(
+        "module_utils/_core/finding.py",
+        "Give it more memory, or move other programs to other machines.",
+        lambda: check(server(memory=(95, 100))),
+        lambda: check(server(memory=(95, 200))),
+        lambda: check(server(memory=(40, 100))),
+    )
+    tried(
+        "module_utils/_core/finding.py",
+        "Give it more processors, or move other programs to other machines.",
+        lambda: check(server(waited=0.6)),
+        lambda: check(server(waited=0.1)),
+        lambda: check(server(waited=0.0)),
+    )
+
+
+def test_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
+    """On Red Hat's distributions, the guard does not help a server that runs the program of the package."""
+    (tmp_path / "etc/rpm").mkdir(parents=True)
+    unit = tmp_path / "usr/lib/systemd/system/etcd.service"
+    unit.parent.mkdir(parents=True)
+    unit.touch()
+    release = tmp_path / "etcd/release"
+    release.parent.mkdir()
+    guard = PackageGuard("etcd", str(release.parent), root=str(tmp_path))
+
+    def observe() -> None:
+        member = server()
+        check(member._replace(host=dataclasses.replace(member.host, files=ObservedFiles(package=guard.threat()))))
+
+    def run_site(program: str = "/opt/etcd/3.6.16") -> None:
+        release.unlink(missing_ok=True)
+        release.symlink_to(program)
+        for path, (text, _mode) in guard.files.items():
+            Path(path).parent.mkdir(parents=True, exist_ok=True)
+            Path(path).write_text(text)
+        observe()
+
+    def read_the_guide() -> None:
+        """It says to set ``etcd_install`` to ``release``."""
+        run_site()
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Run quorum.etcd.site, which prevents that. If the package is still named, read the guide on adoption.",
+        observe,
+        run_site,
+    )
+    tried(
+        "module_utils/_core/finding.py",
+        "Run quorum.etcd.site, which prevents that. If the package is still named, read the guide on adoption.",
+        lambda: run_site("/usr/bin"),
+        read_the_guide,
+    )
+
+
+def test_a_slow_disk() -> None:
+    def restarted(*, fast: float, slow: float) -> None:
+        """With another disk, as its data moves only while it is stopped."""
+        check(server(metrics={"process_start_time_seconds": NOW - HOUR, **writes("wal_fsync", fast=fast, slow=slow)}))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Give etcd a faster disk, or one of its own.",
+        lambda: restarted(fast=0, slow=2000),
+        lambda: restarted(fast=2000, slow=0),
+        lambda: restarted(fast=1990, slow=10),
+    )
+
+
+def test_a_slow_network() -> None:
+    """The round trip is shown as 140 ms, and the next one takes about as long."""
+
+    def with_heartbeat(**settings: str) -> None:
+        check(server(peers=(ObservedPeer("id-etcd2", 0.1404, 0.0),), settings=settings))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Set heartbeat-interval to more than the round trip, and election-timeout to ten times as much.",
+        with_heartbeat,
+        lambda: with_heartbeat(ETCD_HEARTBEAT_INTERVAL="150", ETCD_ELECTION_TIMEOUT="1500"),
+    )
+
+
+def test_elections() -> None:
+    tried(
+        "module_utils/_core/finding.py",
+        "Look for a slow disk or network, and for busy processors on its machine. A change counts for an hour.",
+        lambda: check(server(leader_changes=4)),
+        lambda: check(server(leader_changes=0)),
+    )
+
+
+def test_a_member_that_lags() -> None:
+    def with_applied(entries: float) -> None:
+        leader = server(peers=(ObservedPeer("id-etcd2", 0.001, 0.0),))
+        check(leader, server("etcd2", {"etcd_server_proposals_applied_total": entries}))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Give it the same disk, network and processors as the others.",
+        lambda: with_applied(4000),
+        lambda: with_applied(5000),
+    )
+
+
+def test_clocks() -> None:
+    def with_clock(ahead: float) -> None:
+        check(server(peers=(ObservedPeer("id-etcd2", 0.001, ahead),)), server("etcd2"))
+
+    tried(
+        "module_utils/_core/finding.py",
+        "Synchronize the clocks of all members, for example with chrony.",
+        lambda: with_clock(70.0),
+        lambda: with_clock(0.001),
+    )
+
+
+def test_history() -> None:
+    metrics = {"process_start_time_seconds": NOW - DAY, "etcd_debugging_mvcc_current_revision": 300_000.0}
+    tried(
+        "module_utils/_core/finding.py",
+        "Set auto-compaction-retention, for example to 1h.",
+        lambda: check(server(metrics=metrics)),
+        lambda: check(server(metrics=metrics, settings={"ETCD_AUTO_COMPACTION_RETENTION": "1h"})),
+    )
+
+
+def test_members_that_differ() -> None:
+    tried(
+        "module_utils/_core/finding.py",
+        "Run quorum.etcd.site for all members.",
+        lambda: check(server(version="3.6.14"), server("etcd2")),
+        lambda: check(server(), server("etcd2")),
+    )
+    shared = {"ETCD_MAX_TXN_OPS": "256"}
+    tried(
+        "module_utils/_core/finding.py",
+        "Use the same etcd_settings for all members, and run quorum.etcd.site.",
+        lambda: check(server(settings=shared), server("etcd2")),
+        lambda: check(server(settings=shared), server("etcd2", settings=shared)),
+    )

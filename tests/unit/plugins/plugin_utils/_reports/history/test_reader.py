@@ -1,0 +1,40 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.reader import readers_of
+
+
+def log(cluster: str, seconds: int, before: int, reached: int, *ids: str) -> dict[str, t.Any]:
+    return {
+        "cluster": cluster,
+        "ids": ids,
+        "seconds": seconds,
+        "before": [1, 2, before],
+        "reached": [1, 2, reached],
+    }
+
+
+def test_the_history_is_read_where_a_member_was_not_behind() -> None:
+    """Of the others, the log counts that has most. A member that is stopped has an archive that goes on."""
+    logs = {
+        "stopped": log("a", 3600, 90, 90, "a1"),
+        "replaced": log("a", 60, 100, 103, "a1"),
+        "whole": log("a", 3590, 99, 102, "a2", "a1"),
+        "other": log("b", 3600, 500, 500, "b1"),
+    }
+    assert readers_of(logs) == {"stopped": "whole", "replaced": "whole", "whole": "whole", "other": "other"}
+
+
+def test_clusters_with_one_name_are_read_one_by_one() -> None:
+    """A host without data may be of either."""
+    logs = {"new": log("a", 0, 0, 0), "n1": log("a", 60, 9, 9, "a1"), "n2": log("a", 60, 5, 5, "a2")}
+    assert readers_of(logs) == {"new": "n1", "n1": "n1", "n2": "n2"}
+
+
+def test_all_machines_are_new() -> None:
+    assert set(readers_of({f"n{number}": log("a", 0, 0, 0) for number in range(3)}).values()) == {"n0"}

@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Hosts with one ``etcd_cluster_name`` that are in several clusters."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost, Versions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+    MEMBERS,
+    host,
+    status_of,
+    stopped,
+)
+
+
+def of(cluster: str, number: int, *members: int, listed: bool = True) -> ObservedHost:
+    """A member of a cluster that lists the members with these numbers, or cannot list them."""
+    observed = host(number, leader=f"{members[0]}a", members=tuple(MEMBERS[other - 1] for other in members))
+    assert observed.local is not None
+    assert observed.local.status is not None
+    status = dataclasses.replace(observed.local.status, cluster_id=cluster)
+    local = dataclasses.replace(observed.local, status=status, members=observed.local.members if listed else None)
+    return dataclasses.replace(observed, local=local, data=dataclasses.replace(observed.data, cluster_id=cluster))
+
+
+def test_hosts_that_were_started_in_slices() -> None:
+    status = status_of({f"etcd{number}": of(f"c{number}", number, number) for number in (1, 2, 3)})
+    assert table(status).splitlines()[0] == (
+        "cluster etcd: THESE ARE 3 CLUSTERS, WITH DIFFERENT KEYS: c1 (etcd1), c2 (etcd2), c3 (etcd3)"
+    )
+    assert "3 of 3" not in table(status)
+    assert [(part.id, part.quorum, [row.role for row in part.rows]) for part in status.parts] == [
+        ("c1", True, ["leader"]),
+        ("c2", True, ["leader"]),
+        ("c3", True, ["leader"]),
+    ]
+    # What programs that know nothing of parts read.
+    assert (status.id, status.quorum, len(status.rows)) == ("", None, 3)
+
+
+def test_members_that_were_away_during_a_restore_and_still_run() -> None:
+    observed = {"etcd1": of("new", 1, 1), "etcd2": of("old", 2, 2, 1, 3), "etcd3": of("old", 3, 2, 1, 3)}
+    status = status_of(observed)
+    assert ": new (etcd1), old (etcd2, etcd3)\n" in table(status)
+    old = status.parts[1]
+    assert [(row.name, row.role, row.problem) for row in old.rows] == [
+        ("etcd2", "leader", ""),
+        ("etcd3", "follower", ""),
+        ("etcd1", "unobserved", "its host is in another cluster"),
+    ]
+    assert "cluster etcd (old): 2 of 3 healthy\n" in table(status)
+
+
+def test_two_inventories_with_clusters_of_one_name() -> None:
+    observed = {f"{side}{number}": of(side, number, 1, 2, 3) for side in ("a", "b") for number in (1, 2, 3)}
+    status = cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed})
+    assert ": a (a1, a2, a3), b (b1, b2, b3)\n" in table(status)
+    assert [len(part.rows) for part in status.parts] == [3, 3]
+
+
+def test_servers_that_were_started_without_settings_are_not_one_cluster() -> None:
+    """All of them compute the same ID."""
+    observed = {f"etcd{number}": of("cdf818194e3a8c32", number, 1) for number in (1, 2)}
+    assert "THESE ARE 2 CLUSTERS" in table(status_of(observed))
+
+
+def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
+    """One that a single cluster lists is there, and one that was never a member is in none."""
+    observed = {"etcd1": of("c1", 1, 1, 3), "etcd2": of("c2", 2, 2), "new": stopped(0, data="absent")}
+    status = status_of(observed, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
+    assert table(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); not known in which: etcd4")
+    assert [row.name for row in status.parts[2].rows] == ["new", "etcd4"]
+    assert "\ncluster etcd: in none of these, or not known in which\n" in table(status)
+
+
+def test_data_of_another_cluster_on_a_stopped_host() -> None:
+    """Only one cluster runs."""
+    left = stopped(2)
+    left = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="old"))
+    status = status_of({"etcd1": of("c1", 1, 1, 2), "etcd2": left})
+    assert not status.parts
+    told = "its server is not running, and its data is of another cluster (old): run quorum.etcd.site"
+    assert status.rows[1].problem == told
+    alone = status_of({"etcd1": of("c1", 1, 1), "etcd2": left})
+    assert table(alone).splitlines()[0] == "cluster etcd (c1): 1 of 1 healthy", "as after a failover"
+    other = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="older"))
+    assert "old (etcd1), older (etcd2)" in table(status_of({"etcd1": left, "etcd2": other}))
+
+
+@pytest.mark.parametrize(
+    ("first", "text"),
+    [
+        (
+            of("c1", 1, 1, 2),
+            "(c1): 1 of 2 known to be healthy. Not known whether in this cluster: etcd2\n",
+        ),
+        (None, ". Not known whether in one cluster: etcd1, etcd2\n"),
+    ],
+)
+def test_an_unknown_cluster_is_not_agreement(first: ObservedHost | None, text: str) -> None:
+    """As without become: true, where the cluster requires authentication."""
+    running = host(2)
+    local = ObservedEndpoint("u", True, "denied", Versions("3.6.16", "3.6.0"), denied=True)
+    data = dataclasses.replace(running.data, cluster_id="", member_id="", problem="cannot be read")
+    hidden = dataclasses.replace(running, local=local, data=data)
+    status = status_of({"etcd1": first or hidden, "etcd2": hidden})
+    assert text in table(status)
+    assert "etcd2" in status.unidentified
+    assert not status_of({"etcd2": hidden}).unidentified

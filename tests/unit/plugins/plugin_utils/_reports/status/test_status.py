@@ -1,0 +1,498 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import Metrics, ObservedPerformance
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    Alarm,
+    Member,
+    ObservedBackup,
+    ObservedData,
+    ObservedEndpoint,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+    PastChange,
+    Status,
+    Versions,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import (
+    ClusterStatus,
+    Row,
+    cluster_status,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import table
+
+SYSTEM = ObservedSystem("h", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
+MEMBERS = tuple(
+    Member(f"{number}a", f"etcd{number}", (f"http://192.0.2.{number}:2380",), (f"http://192.0.2.{number}:2379",))
+    for number in (1, 2, 3)
+)
+
+OWN = Identity(("c1",))
+
+
+def host(number: int, *, leader: str = "1a", index: int = 100, members: tuple[Member, ...] | None = MEMBERS,
+         alarms: tuple[Alarm, ...] = (), learner: bool = False, term: int = 2) -> ObservedHost:  # fmt: skip
+    status = Status(
+        f"{number}a", "c1", "3.6.16", leader_id=leader, raft_index=index, db_size=20480, db_size_in_use=512,
+        is_learner=learner, raft_term=term,
+    )  # fmt: skip
+    return ObservedHost(
+        nonce="n",
+        system=SYSTEM,
+        service=ObservedService("etcd", True, True, "active", 7),
+        files=ObservedFiles(environment={}),
+        data=ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised", f"{number}a", "c1"),
+        process=ObservedProcess(7, "/opt/etcd/3.6.16/etcd", {}, 1_700_000_000.0),
+        local=ObservedEndpoint("u", True, "", Versions("3.6.16", "3.6.0"), status, members, alarms),
+    )
+
+
+def stopped(number: int, *, data: str = "initialised") -> ObservedHost:
+    return ObservedHost(
+        nonce="n",
+        system=SYSTEM,
+        service=ObservedService("etcd", True),
+        files=ObservedFiles(environment={}),
+        data=ObservedData("/var/lib/etcd", "/w", data, f"{number}a" if data == "initialised" else ""),
+    )
+
+
+def status_of(observed: dict[str, ObservedHost], absent: dict[str, str] | None = None) -> ClusterStatus:
+    absent = absent or {}
+    return cluster_status("etcd", observed, absent, {name: name for name in [*observed, *absent]})
+
+
+def test_the_latest_term_decides_who_leads() -> None:
+    found = status_of(
+        {"etcd1": host(1, leader="3a", term=1), "etcd2": host(2, leader="2a"), "etcd3": host(3, leader="")}
+    )
+    assert [row.role for row in found.rows] == ["follower", "leader", "follower"]
+
+
+def test_a_healthy_cluster() -> None:
+    found = status_of({"etcd1": host(1, index=100), "etcd2": host(2, index=97), "etcd3": host(3, index=101)})
+    assert (found.id, found.quorum) == ("c1", True)
+    assert [(row.name, row.role, row.lag) for row in found.rows] == [
+        ("etcd1", "leader", 0),
+        ("etcd2", "follower", 3),
+        ("etcd3", "follower", 0),
+    ]
+    assert all(row.healthy and row.db_size == 20480 and row.since == 1_700_000_000.0 for row in found.rows)
+
+
+def standing_by(number: int, **changes: t.Any) -> ObservedHost:
+    observed = host(number, learner=True, **changes)
+    assert observed.process is not None
+    return dataclasses.replace(observed, process=dataclasses.replace(observed.process, environment={STANDS_BY: "ams"}))
+
+
+def silent(number: int) -> ObservedHost:
+    """A learner without a leader: the link between the data centers is cut."""
+    return dataclasses.replace(standing_by(number), local=ObservedEndpoint("u", False, "It did not answer."))
+
+
+@pytest.mark.parametrize(
+    ("learners", "readiness"),
+    [
+        ((standing_by(3, index=98), standing_by(4, index=95)), "2 of 2 members, 5 entries behind"),
+        ((standing_by(3, index=98), silent(4)), "1 of 2 members, 2 entries behind"),
+        ((silent(3), silent(4)), "0 of 2 members, cut off"),
+    ],
+)
+def test_members_of_another_data_center_stand_by(learners: tuple[ObservedHost, ...], readiness: str) -> None:
+    """They do not count for the health of the cluster."""
+    listed = tuple(
+        dataclasses.replace(MEMBERS[0], id=f"{number}a", name=f"etcd{number}", is_learner=number > 2)
+        for number in (1, 2, 3, 4)
+    )
+    voters = {f"etcd{number}": host(number, members=listed) for number in (1, 2)}
+    found = status_of({**voters, **dict(zip(("etcd3", "etcd4"), learners))})
+    assert table(found).splitlines()[0] == f"cluster etcd (c1): 2 of 2 healthy; ams stands by, {readiness}"
+    found = status_of(voters, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
+    assert table(found).splitlines()[0] == (
+        "cluster etcd (c1): 2 of 2 healthy; not observed: etcd3, etcd4, without a vote"
+    )
+
+
+def test_learners_in_clusters_with_users_tell_by_their_metrics() -> None:
+    learner = standing_by(3)
+    assert learner.local is not None
+    learner = dataclasses.replace(learner, local=dataclasses.replace(learner.local, status=None, denied=True))
+    metrics = Metrics(0.0, {"etcd_server_proposals_applied_total": 93.0})
+    hosts = {"etcd1": host(1, index=100), "etcd3": learner}
+    measured = {"etcd3": ObservedPerformance(metrics, metrics)}
+    found = cluster_status("etcd", hosts, {}, {name: name for name in hosts}, measured)
+    assert "1 of 1 members, 7 entries behind" in table(found).splitlines()[0]
+
+
+def test_the_last_changes() -> None:
+    """Members that were upgraded one after the other are one change."""
+    upgrade, start = "restart (is upgraded from 3.5.35 to 3.6.16)", "start (is down)"
+    texts = {
+        "etcd1": [(10_000, start), (90_010, upgrade)],
+        "etcd2": [(70_000, upgrade), (90_030, upgrade)],
+        "etcd3": [(80_000, start), (90_020, upgrade)],
+    }
+    observed = {}
+    for number, (name, changes) in enumerate(texts.items(), start=1):
+        past = tuple(PastChange(float(time), text) for time, text in changes)
+        observed[name] = dataclasses.replace(host(number), files=ObservedFiles(environment={}, past_changes=past))
+    status = status_of(observed)
+    assert [(change.time, change.hosts, change.text) for change in status.changes] == [
+        (90_030, ("etcd1", "etcd3", "etcd2"), upgrade),
+        (80_000, ("etcd3",), start),
+        (70_000, ("etcd2",), upgrade),
+    ]
+    assert table(status).splitlines()[-4:-2] == [
+        "  LAST CHANGES          HOSTS                WHAT",
+        f"  1970-01-02 01:00:30Z  etcd1, etcd3, etcd2  {upgrade}",
+    ]
+    assert "LAST CHANGES" not in table(status_of({"etcd1": host(1)}))
+
+
+def test_a_member_is_identified_by_its_data() -> None:
+    found = cluster_status("etcd", {"web7": host(2)}, {}, {"web7": "anything"})
+    assert (found.rows[0].name, found.rows[0].host, found.rows[0].id) == ("etcd2", "web7", "2a")
+
+
+@pytest.mark.parametrize(
+    ("observed", "role", "problem"),
+    [
+        (stopped(3), "down", "its server is not running"),
+        (stopped(9), "down", "its server is not running"),
+        (host(3, learner=True), "learner", ""),
+    ],
+)
+def test_roles(observed: ObservedHost, role: str, problem: str) -> None:
+    row = status_of({"etcd1": host(1), "etcd3": observed}).rows[1]
+    assert (row.role, row.problem) == (role, problem)
+
+
+@pytest.mark.parametrize("kind", ["NOSPACE", "CORRUPT"])
+def test_rejected_writes_are_reported_first(kind: str) -> None:
+    """Whomever the alarm is raised for, also a member that has left."""
+    alarm = Alarm("gone", kind)
+    found = status_of({f"etcd{number}": host(number, alarms=(alarm,)) for number in (1, 2, 3)})
+    assert found.alarms == (kind,)
+    first, remedy = table(found).splitlines()[:2]
+    assert first == f"cluster etcd (c1): WRITES ARE REJECTED ({kind}): 3 of 3 healthy"
+    assert remedy.startswith(f"  {kind}: ")
+
+
+def test_a_member_that_never_started() -> None:
+    waiting = Member("9a", "", ("http://192.0.2.9:2380",))
+    found = status_of({"etcd1": host(1, members=(*MEMBERS, waiting))}, {"etcd9": "is unreachable"})
+    assert [(row.name, row.role, row.problem) for row in found.rows] == [
+        ("etcd1", "leader", ""),
+        ("etcd9", "unobserved", "is unreachable"),
+        ("etcd2", "unobserved", "not in the inventory"),
+        ("etcd3", "unobserved", "not in the inventory"),
+        ("9a", "unobserved", "not in the inventory"),
+    ]
+
+
+def test_a_host_that_is_not_a_member() -> None:
+    row = status_of({"etcd1": host(1), "new": stopped(0, data="absent")}).rows[1]
+    assert (row.role, row.healthy) == ("none", False)
+
+
+def test_a_host_with_a_proxy_is_not_counted() -> None:
+    proxy = dataclasses.replace(stopped(0, data="absent"), files=ObservedFiles(proxy=True))
+    found = status_of({"etcd1": host(1), "new": proxy})
+    assert (found.rows[1].role, found.rows[1].problem) == ("proxy", "")
+    assert ": 1 of 3 healthy" in table(found)
+
+
+def test_a_status_without_quorum() -> None:
+    found = status_of({"etcd1": stopped(1), "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
+    assert not found.quorum
+    assert [row.role for row in found.rows] == ["down", "down", "unobserved"]
+    assert "0 of 3 healthy, no quorum" in table(found)
+
+
+NO_USER = "u rejected the credentials (Maintenance/Status): etcdserver: user name is empty."
+NO_CERTIFICATE = "u rejects the client certificate, or requires one: certificate required."
+HIDDEN = "cannot be observed without become: true"
+PROCFILE = ObservedFiles(unit="etcd: etcd")
+
+
+def answering(number: int, **local: t.Any) -> ObservedHost:
+    """A server that runs, and tells no more than ``local``."""
+    found = ObservedEndpoint("u", **{"healthy": False, **local})
+    return dataclasses.replace(host(number), local=found)
+
+
+def hidden(number: int, *, process: ObservedProcess | None = None, **service: t.Any) -> ObservedHost:
+    """The observation of a host by a user other than root, who cannot read its data."""
+    return ObservedHost(
+        nonce="n",
+        system=dataclasses.replace(SYSTEM, uid=1000),
+        service=ObservedService("etcd", **{"exists": True, "state": "active", "main_pid": number, **service}),
+        files=ObservedFiles(environment={}),
+        data=ObservedData("/d", "/w", "initialised", problem="/d/member cannot be read: Permission denied."),
+        process=process,
+    )
+
+
+def test_a_cluster_with_authentication() -> None:
+    denied = {"healthy": True, "problem": NO_USER, "versions": Versions("3.6.16", "3.6.0"), "denied": True}
+    found = status_of({**{f"etcd{n}": answering(n, **denied) for n in (1, 2, 3)}, "etcd4": stopped(4)})
+    assert found.quorum is None
+    assert [(row.role, row.healthy) for row in found.rows] == [("unknown", True)] * 3 + [("down", False)]
+    assert table(found).startswith(
+        "cluster etcd: 3 of 4 healthy, quorum unknown: the cluster requires authentication\n"
+    )
+
+
+def test_a_status_without_a_list_does_not_mean_lost_quorum() -> None:
+    observed = host(1, members=None)
+    assert observed.local is not None
+    problem = "u denied permission (Cluster/MemberList): permission denied."
+    denied = dataclasses.replace(observed.local, problem=problem, denied=True)
+    found = status_of({"etcd1": dataclasses.replace(observed, local=denied)})
+    assert (found.rows[0].role, found.quorum) == ("leader", None)
+    assert "1 of 1 healthy, quorum unknown: the cluster requires authentication" in table(found)
+
+
+@pytest.mark.parametrize("process", [None, ObservedProcess(7, "", {}, 1.0)])
+def test_a_status_without_become(process: ObservedProcess | None) -> None:
+    found = status_of({f"etcd{n}": hidden(n, process=process) for n in (1, 2)})
+    assert found.quorum is None
+    assert [(row.role, row.problem) for row in found.rows] == [("unknown", HIDDEN)] * 2
+    assert f"0 of 2 known to be healthy, quorum unknown: etcd1, etcd2 {HIDDEN}\n" in table(found)
+
+
+@pytest.mark.parametrize(
+    ("observed", "role"),
+    [
+        (hidden(1, main_pid=0), "unknown"),  # a container: its processes are only visible to root
+        (hidden(1, main_pid=0, state="inactive", exists=False), "unknown"),  # nor does an unreadable Procfile
+        (dataclasses.replace(hidden(1, main_pid=0, state="inactive"), files=PROCFILE), "unknown"),
+        (dataclasses.replace(host(1), local=None), "unknown"),  # it runs, wherever it may answer
+        (answering(1, problem="u cannot be reached: Connection refused."), "unknown"),
+        (answering(1, problem=NO_CERTIFICATE, denied=True), "unknown"),
+        (hidden(1, main_pid=0, state="inactive"), "down"),  # systemd tells that to everybody
+        (dataclasses.replace(hidden(1), system=SYSTEM), "down"),  # root looked, and it is gone
+    ],
+)  # fmt: skip
+def test_only_observed_hosts_can_be_down(observed: ObservedHost, role: str) -> None:
+    row = status_of({"etcd1": observed}).rows[0]
+    assert (row.role, row.healthy) == (role, False)
+    assert (row.problem == "its server is not running") == (role == "down")
+
+
+@pytest.mark.parametrize(
+    ("observed", "absent", "quorum"),
+    [
+        ([answering(1, problem="u did not answer within 1.5 s."), answering(2), stopped(3)], 0, False),
+        ([answering(1, problem=f"u is not healthy: RAFT NO LEADER. {NO_USER}")], 0, False),
+        ([hidden(1), stopped(2), stopped(3)], 0, False),
+        ([hidden(1), hidden(2), stopped(3)], 0, None),
+        ([answering(1, problem=NO_CERTIFICATE, denied=True)], 0, None),
+        ([stopped(1)], 2, None),
+        ([host(1, members=None, learner=True), stopped(2), stopped(3)], 0, False),
+        ([stopped(0, data="absent")], 0, False),
+        ([], 0, False),
+    ],
+)
+def test_quorum_without_a_list(observed: list[ObservedHost], absent: int, quorum: bool | None) -> None:
+    left_out = {f"away{n}": "was excluded from this run" for n in range(absent)}
+    found = status_of({f"etcd{n}": one for n, one in enumerate(observed)}, left_out)
+    assert found.quorum is quorum
+    assert ("quorum unknown: " in table(found), ", no quorum" in table(found)) == (quorum is None, quorum is False)
+
+
+def test_members_without_a_host_count_without_a_quorum_too() -> None:
+    """The machines of the others are gone, and the last one only knows the list as it was."""
+    status = status_of({"etcd1": answering(1, healthy=False, problem="no leader", last_known=MEMBERS)})
+    assert ": 0 of 3 known to be healthy, no quorum" in table(status)
+    assert [row.problem for row in status.rows[1:]] == ["not in the inventory"] * 2
+
+
+def test_a_server_whose_data_was_removed_is_not_healthy() -> None:
+    """It still answers for a while."""
+    running = host(2)
+    data = dataclasses.replace(running.data, state="absent", held=True, member_id="")
+    status = status_of({"etcd1": host(1), "etcd2": dataclasses.replace(running, data=data), "etcd3": host(3)})
+    assert ": 2 of 3 healthy" in table(status)
+    assert "its data in" in status.rows[1].problem
+
+
+@pytest.mark.parametrize(("log", "disk"), [("/var/lib/etcd/member/wal", ""), ("/srv/wal", " or /srv/wal")])
+def test_a_full_disk_is_named_where_the_server_is_down(log: str, disk: str) -> None:
+    down = stopped(1)
+    for free, full in ((2**20, True), (2**40, False)):
+        data = dataclasses.replace(down.data, free=free, wal_path=log)
+        (row,) = status_of({"etcd1": dataclasses.replace(down, data=data)}).rows
+        assert row.problem.endswith(f"the disk of /var/lib/etcd{disk} is full (1.0 MiB free)") == full
+
+
+def test_reasons_for_an_unknown_quorum() -> None:
+    assert "quorum unknown: not all hosts were observed" in table(status_of({}, {"etcd1": "is unreachable"}))
+    assert "quorum unknown: no member lists the others" in table(status_of({"etcd1": answering(1, healthy=True)}))
+
+
+def test_learners_that_only_the_list_shows() -> None:
+    listed = (*MEMBERS, *(Member(f"{n}a", f"etcd{n}", (), ("u",), is_learner=True) for n in (4, 5, 6)))
+    observed = {"etcd1": host(1, members=listed), "etcd6": hidden(6)}
+    found = status_of(observed, {"etcd4": "is unreachable"})
+    roles = {row.name: (row.role, row.problem) for row in found.rows}
+    assert roles["etcd4"] == ("learner (unobserved)", "is unreachable")
+    assert roles["etcd5"] == ("learner (unobserved)", "not in the inventory")
+    assert roles["etcd6"] == ("learner", HIDDEN)
+    assert found.quorum
+
+
+def test_a_member_with_unreadable_data_is_identified_by_its_status() -> None:
+    observed = host(2)
+    unread = dataclasses.replace(
+        observed, data=dataclasses.replace(observed.data, member_id="", problem="cannot be read")
+    )
+    found = cluster_status("etcd", {"web7": unread}, {}, {"web7": "anything"})
+    assert [row.name for row in found.rows] == ["etcd2", "etcd1", "etcd3"]
+
+
+def test_alarms_are_listed_with_their_member() -> None:
+    alarms = (Alarm("2a", "NOSPACE"), Alarm("2a", "CORRUPT"))
+    found = status_of({"etcd1": host(1, alarms=alarms), "etcd2": host(2, alarms=alarms)})
+    assert [row.alarms for row in found.rows[:2]] == [(), ("CORRUPT", "NOSPACE")]
+
+
+def test_the_table_is_aligned_and_lists_problems() -> None:
+    rows = (
+        Row("a", "a", "leader", True, "1a", "3.6.16", 3 * 1024**3, 1536, 12, 0, (), 0.0),
+        Row("long-name", "b", "down", False, "2a", problem="its server is not running"),
+    )
+    lines = table(ClusterStatus("etcd", "c1", True, rows)).splitlines()
+    assert lines[0] == "cluster etcd (c1): 1 of 2 healthy"
+    assert [line.index(word) for line, word in ((lines[1], "ROLE"), (lines[2], "leader"), (lines[3], "down"))] == [
+        17
+    ] * 3
+    assert "3.0 GiB" in lines[2]
+    assert "1.5 KiB" in lines[2]
+    assert "1970-01-01 00:00:00Z" in lines[2]
+    assert lines[4] == "  long-name: its server is not running"
+
+
+def test_a_failed_backup_names_the_unit_that_has_the_reason() -> None:
+    failed = dataclasses.replace(
+        host(2), backup=ObservedBackup(scheduled=True, failed=True), service=ObservedService("events", True)
+    )
+    text = table(status_of({"etcd1": host(1), "etcd2": failed}), 0)
+    assert "THE LAST BACKUP FAILED on etcd2: see journalctl --unit=events-backup there" in text
+
+
+def test_moments_are_those_that_any_host_can_restore() -> None:
+    spans = {1: ((1000.0, 2000.0), (3000.0, 4000.0)), 2: ((1500.0, 2500.0),)}
+    observed = {
+        f"etcd{number}": dataclasses.replace(
+            host(number), backup=ObservedBackup("/b/1.db", time=900.0, moments=moments, identity=OWN)
+        )
+        for number, moments in spans.items()
+    }
+    assert re.findall("any moment.*", table(status_of(observed), 4030.0)) == [
+        "any moment can be restored from 1970-01-01 00:50:00 UTC until 30 s ago",
+        "any moment can be restored from 1970-01-01 00:16:40 UTC until 26 min ago",
+    ]
+
+
+def test_the_last_copy_outside_the_hosts() -> None:
+    def text_of(**of_second: t.Any) -> str:
+        backups = [ObservedBackup("/b/1.db", time=900.0, identity=OWN, **more) for more in ({"stored": 0.0}, of_second)]
+        hosts = {f"etcd{n}": dataclasses.replace(host(n), backup=backup) for n, backup in enumerate(backups, 1)}
+        return table(status_of(hosts), 1000.0)
+
+    assert "stored in a repository outside the hosts: never (see etcd_backup_restic)" in text_of()
+    assert text_of(not_stored="no share").endswith("outside the hosts: never")
+    text = text_of(stored=940.0, not_stored="no share")
+    assert "stored in a repository outside the hosts: 60 s ago" in text
+    assert "NOT STORED IN THE REPOSITORY by etcd2: no share" in text
+
+
+def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
+    """Members take turns, so the newest snapshot may be on any of them."""
+    seen = {"etcd1": host(1), "etcd2": host(2)}
+    assert "backup: none; not known on etcd3" in table(status_of(seen, {"etcd3": "is unreachable"}))
+    seen["etcd2"] = dataclasses.replace(host(2), backup=ObservedBackup("/b/1.db", time=900.0, count=1, identity=OWN))
+    text = table(status_of(seen, {"etcd3": "is unreachable"}))
+    assert "1 kept; not known on etcd3" in text
+    assert "stored in a repository outside the hosts: not known" in text
+
+
+def test_a_cluster_made_anew_does_not_show_the_backups_of_the_former_one() -> None:
+    """Nor those of a second server on the host."""
+    former = ObservedBackup("/b/1.db", time=900.0, count=3, identity=Identity(("f1",), (), ("etcd1",)))
+    own = dataclasses.replace(former, time=800.0, count=2, identity=OWN)
+    found = status_of({"etcd1": dataclasses.replace(host(1), backup=former)})
+    assert found.backup is None
+    assert "backup: none (set etcd_backup_every, or run quorum.etcd.backup); 3 of other clusters" in table(found)
+    found = status_of({"etcd1": dataclasses.replace(host(1), backup=own, other_backups=(former,))})
+    assert found.backup is not None
+    assert found.backup.time == 800.0
+    assert "; 2 kept; 3 of other clusters with this name" in table(found)
+
+
+def test_machines_that_need_a_reboot() -> None:
+    updated = dataclasses.replace(SYSTEM, reboot=("a newer kernel is installed", "updates need it: libc6"))
+    observed = {"etcd1": host(1), "etcd2": dataclasses.replace(host(2), system=updated), "etcd3": stopped(3)}
+    observed["etcd3"] = dataclasses.replace(observed["etcd3"], service=ObservedService("etcd", True, away=1.0))
+    shown = table(status_of(observed))
+    assert "  etcd3: stopped for a reboot of its machine\n" in shown
+    line = "  to reboot with quorum.etcd.reboot: etcd2 (a newer kernel is installed; updates need it: libc6)\n"
+    assert line in shown
+    assert "reboot" not in table(status_of({"etcd1": host(1)}))
+
+
+def text_with(third: ObservedHost) -> str:
+    """Return the table of a cluster with two healthy members and this third host."""
+    observed = {"h1": host(1), "h2": host(2), "h3": third}
+    return table(cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed}))
+
+
+@pytest.mark.parametrize(
+    ("service", "data", "reason"),
+    [
+        ({"queued": True, "queued_behind": ("time-sync.target",)}, {}, "systemd waits for time-sync.target"),
+        ({"error": "open peer.key: denied"}, {}, "not running (etcd logged: open peer.key: denied)"),
+        ({}, {"damage": "wal: crc mismatch"}, "its data is damaged or outdated (wal: crc mismatch)"),
+        ({}, {"stuck_term": 2}, "may have their only copy. Keep that directory"),
+        ({}, {"stuck_term": 1}, "etcd3: its server is not running\n"),
+    ],
+)
+def test_why_a_member_is_down(service: dict[str, t.Any], data: dict[str, t.Any], reason: str) -> None:
+    down = stopped(3)
+    down = dataclasses.replace(
+        down, service=dataclasses.replace(down.service, **service), data=dataclasses.replace(down.data, **data)
+    )
+    assert reason in text_with(down)
+
+
+def test_backups_on_a_share_that_does_not_answer_are_unknown() -> None:
+    text = text_with(dataclasses.replace(host(3), backup=ObservedBackup(problem="/mnt/nas did not answer.")))
+    assert "BACKUPS UNKNOWN on h3: /mnt/nas did not answer." in text
+    assert "backup: not known" in text
+
+
+def test_the_newest_backup_is_not_that_of_a_clock_that_was_ahead() -> None:
+    ahead = ObservedBackup("/b/ahead.db", time=9000.0, revision=2, count=1, identity=OWN)
+    newest = dataclasses.replace(ahead, path="/b/newest.db", time=900.0, revision=7)
+    backups = {1: ahead, 2: newest}
+    found = status_of(
+        {f"etcd{number}": dataclasses.replace(host(number), backup=backups[number]) for number in backups}
+    )
+    assert found.backup is not None
+    assert found.backup.path == newest.path

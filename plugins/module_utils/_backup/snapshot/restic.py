@@ -25,6 +25,7 @@ import time
 import typing as t
 
 from ..._machine.progress import run
+from ..._machine.waiting import Waiting
 from .binaries import program_path, reason_of
 from .files import RepositoryMissing, Snapshot, SnapshotError, least_kept, of_cluster
 from .order import CLOCK_SKEW_SECONDS, read_state
@@ -161,10 +162,7 @@ class Restic:
         created = self._run("init")
         # others may have begun just before this one had written, and take several times as long on busy machines
         time.sleep(max(self._SETTLED, 5 * (time.monotonic() - began)))
-        problem = self._open()[2]
-        while self.OTHER_KEY.search(problem):
-            self._remove_key(self.OTHER_KEY.findall(problem)[0])
-            problem = self._open()[2]
+        self._remove_other_keys()
         try:
             return self.identify()
         except SnapshotError:
@@ -265,31 +263,44 @@ class Restic:
     def _open(self, *options: str) -> tuple[int, str, str]:
         return self._run("cat", "config", "--no-lock", *options)
 
-    def _remove_key(self, other: str) -> None:
-        """Of several hosts that create a repository at the same time, each adds a key, and only one opens it.
+    def _remove_other_keys(self) -> None:
+        """Remove the keys that keep restic from opening a repository that several hosts have created at once.
 
-        restic tries them in order, unless it gets the beginning of a key's ID.
+        Each host adds a key, and only the key of the host that wrote the configuration last opens the repository.
+        restic uses the first key that accepts the password, unless it is given a unique prefix of another key's ID.
 
-        :raises SnapshotError: none opens it.
+        :raises SnapshotError: no key opens the repository, or a key cannot be removed.
         """
-        digits = "0123456789abcdef"
-        for beginning in (*digits, *(other[0] + digit for digit in digits)):
-            if not self._open("--key-hint", beginning)[0]:
-                self._run("key", "remove", other, "--key-hint", beginning)
-                return
-        raise SnapshotError("No key opens the restic repository. Remove it, then run again.")
+        hint = ""
+        waiting = Waiting("the removal of other keys", time.monotonic(), self._patience)
+        while other := self._blocking_key():
+            candidates = _key_prefixes(other, first=hint)
+            hint = next((prefix for prefix in candidates if not self._open("--key-hint", prefix)[0]), "")
+            if not hint:
+                if self._blocking_key() == other:  # otherwise, another host has removed keys during the search
+                    raise SnapshotError("No key opens the restic repository. Remove it, then run again.")
+                continue
+            code, _out, problem = self._run("key", "remove", other, "--key-hint", hint)
+            if self._blocking_key() == other:
+                if self._LOCKED not in problem or waiting.is_over(time.monotonic()):
+                    raise self._failure("restic key remove failed", problem, code)
+                time.sleep(random.uniform(0.5, 2.0))  # noqa: S311 - so that hosts do not collide again
+
+    def _blocking_key(self) -> str:
+        """Return the ID of the key that restic chooses although it does not fit, or an empty string."""
+        return next(iter(self.OTHER_KEY.findall(self._open()[2])), "")
 
     def _call(self, *words: str) -> str:
         """The output of restic. Waits while others have locked the repository."""
-        lock, deadline = "", 0.0
+        waiting: Waiting | None = None
         while True:
             code, out, problem = self._run(*words)
             if not code:
                 return out
             holder = self._HOLDER.search(problem)
-            if holder and holder.group(3) != lock:
-                lock, deadline = holder.group(3), time.monotonic() + self._patience
-            if self._LOCKED not in problem or time.monotonic() > deadline:
+            if holder and (waiting is None or waiting.awaited != holder.group(3)):
+                waiting = Waiting(holder.group(3), time.monotonic(), self._patience)
+            if self._LOCKED not in problem or waiting is None or waiting.is_over(time.monotonic()):
                 raise self._failure(f"restic {words[0]} failed", problem, code)
             if self._STALE.search(problem):
                 self._run("unlock")
@@ -343,6 +354,16 @@ def content(output: str) -> t.Any:
         with contextlib.suppress(ValueError):
             return json.loads("\n".join(lines[number:]))
     raise SnapshotError(f"restic has printed no JSON, but {output[:200]!r}.")
+
+
+def _key_prefixes(other: str, first: str) -> list[str]:
+    """List the prefixes with which to search for the key that fits, the most likely prefixes first.
+
+    restic ignores a prefix that matches several keys. ``other`` is the ID of a key that does not fit.
+    """
+    digits = "0123456789abcdef"
+    stems = ("", other[:1], *digits, other[:2])
+    return list(dict.fromkeys(filter(None, [first, *(stem + digit for stem in stems for digit in digits)])))
 
 
 def _name_for(pid: object) -> str:

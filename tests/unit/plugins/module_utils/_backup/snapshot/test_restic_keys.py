@@ -1,0 +1,68 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Several hosts create a restic repository at the same time, and each host leaves a key in it."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+
+
+class Repository(Restic):
+    """Chooses a key as restic does: the key that a hint matches uniquely, or else the first key."""
+
+    def __init__(self, keys: list[str], fitting: str, removal_errors: tuple[str, ...] = ()) -> None:
+        super().__init__("etcd", {"RESTIC_REPOSITORY": "/repository"})
+        self.keys, self.fitting, self.removal_errors = sorted(keys), fitting, list(removal_errors)
+
+    def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
+        hinted = [key for key in self.keys if "--key-hint" in words and key.startswith(words[-1])]
+        chosen = hinted[0] if len(hinted) == 1 else self.keys[0]
+        if words[0] != "init" and chosen != self.fitting:
+            return 1, "", f"Fatal: config or key {chosen} is damaged: ciphertext verification failed"
+        if words[:2] == ("key", "remove"):
+            if self.removal_errors:
+                return 1, "", self.removal_errors.pop(0)
+            self.keys.remove(words[2])
+        return 0, json.dumps({"id": "repository-id"}), ""
+
+
+@pytest.fixture(autouse=True)
+def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+
+
+@pytest.mark.parametrize(
+    "keys",
+    [["01d3", "7a00", "c4ff"], ["01d3", "0700"], ["01d3", "c100", "c4ff"], ["01d3", "01f0"]],
+    ids=["distinct", "like the first key", "like the second key", "two digits like the first key"],
+)
+def test_the_key_that_fits_is_found_by_any_id(keys: list[str]) -> None:
+    repository = Repository(keys, fitting=keys[-1])
+    assert repository.create() == "repository-id"
+    assert repository.keys == keys[-1:]
+
+
+def test_no_key_is_removed_if_none_fits() -> None:
+    repository = Repository(["01d3", "7a00"], fitting="")
+    with pytest.raises(SnapshotError, match="No key opens"):
+        repository.create()
+    assert len(repository.keys) == 2
+
+
+def test_the_removal_waits_for_the_lock_of_another_host() -> None:
+    repository = Repository(["01d3", "7a00"], "7a00", ("repository is already locked exclusively",))
+    assert repository.create() == "repository-id"
+
+
+def test_a_login_that_may_not_delete_gets_an_error() -> None:
+    repository = Repository(["01d3", "7a00"], "7a00", ("Fatal: Access Denied.",) * 100)
+    with pytest.raises(SnapshotError, match="restic key remove failed: Access Denied"):
+        repository.create()

@@ -115,6 +115,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._client.cluster import ClusterClient, cluster_client_of, require_endpoints
 from ..module_utils._cluster.health import MemberHealth, health_of, successor
 from ..module_utils._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
+from ..module_utils._machine.waiting import Waiting
 from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
 PAUSE = 0.1
@@ -127,7 +128,7 @@ def transfer_leadership(
 
     :raises QuorumError: there is no suitable member, or the transfer timed out.
     """
-    deadline = time.monotonic() + timeout
+    waiting = Waiting("another leader", time.monotonic(), timeout)
     previous: MemberHealth | None = None
     transferred = False
     while True:
@@ -139,7 +140,9 @@ def transfer_leadership(
             previous = previous or leader
             if target is None or dry:
                 return previous, target or leader
-            cluster.client(leader.endpoint).move_leader(target.id, timeout=max(deadline - time.monotonic(), PAUSE))
+            cluster.client(leader.endpoint).move_leader(
+                target.id, timeout=max(waiting.seconds_left(time.monotonic()), PAUSE)
+            )
             problem = Refused(f"{previous.label} is still the leader after a transfer.")
             if not transferred:  # the next look shows the new leader, even if the time is up
                 transferred = True
@@ -148,7 +151,7 @@ def transfer_leadership(
         except (Rejected, Unavailable, Unreachable, Refused) as error:
             # After an election another member may lead, and a healthy member may return.
             problem = error
-        if dry or time.monotonic() >= deadline:
+        if dry or waiting.is_over(time.monotonic()):
             raise problem
         time.sleep(PAUSE)
 

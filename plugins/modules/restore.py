@@ -242,6 +242,7 @@ from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.files import remove_file
 from ..module_utils._machine.owner_files import read_file
 from ..module_utils._machine.service_user import Owner
+from ..module_utils._machine.waiting import Waiting
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     connection_of,
@@ -552,8 +553,8 @@ def placed(module: AnsibleModule) -> Result:
     params = module.params
     if module.check_mode:
         return {"changed": True, "actions": [f"restore {params['data_dir']}"]}
-    deadline = time.monotonic() + _OTHERS_STOP
-    while reachable(params["stop_after"], 1.0) and time.monotonic() < deadline:
+    waiting = Waiting("the stop of the other members", time.monotonic(), _OTHERS_STOP)
+    while reachable(params["stop_after"], 1.0) and not waiting.is_over(time.monotonic()):
         time.sleep(_PAUSE)
     done = stop(service_of(instance_of(params), module.run_command), check_mode=False)
     done += restore.place(params["data_dir"], params["wal_dir"] or "", time.time())

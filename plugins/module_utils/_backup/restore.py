@@ -35,6 +35,7 @@ from .._machine.owner_files import (
 )
 from .._machine.pinned_paths import descriptor_path
 from .._machine.service_user import Owner, make_directory
+from .._machine.waiting import Waiting
 from .schedule import config_in
 from .snapshot.binaries import Programs, copied_programs
 from .snapshot.directory import is_safe
@@ -291,7 +292,7 @@ def pack(data_dir: str, file: str) -> None:
 def _copy(data_dir: str, log_dir: str, copy: str) -> None:
     """Copy a member's data. A server without quorum may run: it only writes while it applies its last entries."""
     database = os.path.join(data_dir, "member", "snap", "db")
-    deadline = time.monotonic() + _LIMIT
+    waiting = Waiting("the end of all writes", time.monotonic(), _LIMIT)
     try:
         while True:
             before = os.stat(database)
@@ -302,7 +303,7 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
                 after = os.stat(database)
                 if (after.st_mtime_ns, after.st_size) == (before.st_mtime_ns, before.st_size):
                     return
-            if time.monotonic() > deadline:
+            if waiting.is_over(time.monotonic()):
                 raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
             time.sleep(_SETTLE)
     except (OSError, shutil.Error) as error:
@@ -330,7 +331,7 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
         raise Unavailable("The restored cluster does not return what was written.", endpoint=first.endpoint)
     first.delete(KEY)
     large = first.status().db_size > _COMPARED
-    hashes = {} if large else _hashes(clients, revision, clock, clock.monotonic() + limit)
+    hashes = {} if large else _hashes(clients, revision, clock, limit)
     if len(set(hashes.values())) > 1:
         raise DataError(f"The restored members have different data: {hashes}.", remedy="Restore again.")
     if len(hashes) < len(clients):
@@ -338,16 +339,17 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
     return [*done, f"write and read a key; {len(hashes)} members have the same data"]
 
 
-def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, deadline: float) -> dict[str, tuple[int, int]]:
+def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, limit: float) -> dict[str, tuple[int, int]]:
     """The hash of each member. A member accepts no writes meanwhile, so a large database is not compared."""
     hashes: dict[str, tuple[int, int]] = {}
+    waiting = Waiting("the hashes of the members", clock.monotonic(), limit)
     for client in clients:
         while client.endpoint not in hashes:
             began = clock.monotonic()
-            if began > deadline:
+            if waiting.is_over(began):
                 return hashes
             try:
-                hashes[client.endpoint] = client.hash_kv(revision, timeout=deadline - began + 1)
+                hashes[client.endpoint] = client.hash_kv(revision, timeout=waiting.seconds_left(began) + 1)
             except ClientError:
                 clock.sleep(_PAUSE)
         if clock.monotonic() - began > STALL:

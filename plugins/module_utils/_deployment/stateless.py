@@ -25,6 +25,7 @@ from .._core.settings.unit import DIGEST, is_stateless_unit
 from .._machine import process as _process
 from .._machine.files import changing, read_text, remove_file, write_whole
 from .._machine.systemd_jobs import queued_text
+from .._machine.waiting import Waiting
 from .service import Service
 
 _POLL = 0.1
@@ -207,7 +208,7 @@ def stamped(unit: str, loaded: bytes = b"") -> tuple[str, str]:
 
 def _wait(world: World, digest: str, listen: tuple[str, int], timeout: float) -> int:
     """Wait until the service accepts connections. Returns its PID, or 0 after ``timeout`` seconds or some crashes."""
-    deadline = world.clock.monotonic() + timeout
+    waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
     ready = any(word in (world.service.unit() or "") for word in _READY)
     while True:
@@ -219,7 +220,7 @@ def _wait(world: World, digest: str, listen: tuple[str, int], timeout: float) ->
             steady = ready or now - first >= _STEADY
             if observed.state == "active" and steady and world.accepts(*listen):
                 return process.pid
-        if now > deadline or len(since) >= _LOOPS:
+        if waiting.is_over(now) or len(since) >= _LOOPS:
             return 0
         world.clock.sleep(_POLL)
 

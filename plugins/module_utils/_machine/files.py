@@ -17,6 +17,7 @@ import time
 import typing as t
 
 from .._core.errors import DataError, QuorumError, Refused
+from .waiting import Waiting
 
 PAUSE = 0.1
 
@@ -213,7 +214,7 @@ def held(path: str, *, limit: float | None = None) -> t.Iterator[None]:
         if limit is None:
             fcntl.flock(handle, fcntl.LOCK_EX)
         else:
-            _try(handle, time.monotonic() + limit)
+            _wait_for_lock(handle, Waiting(path, time.monotonic(), limit))
         yield
     finally:
         os.close(handle)
@@ -257,11 +258,11 @@ def no_space(path: str, target: str) -> DataError:
     )
 
 
-def _try(handle: int, deadline: float) -> None:
+def _wait_for_lock(handle: int, waiting: Waiting) -> None:
     while True:
         try:
             return fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            if time.monotonic() >= deadline:
+            if waiting.is_over(time.monotonic()):
                 raise
         time.sleep(PAUSE)

@@ -17,6 +17,7 @@ import time
 import typing as t
 
 from .files import PAUSE, held, list_directory, read_text
+from .waiting import Waiting
 
 LOCK_DIRECTORY = "/run/quorum.etcd-locks"
 
@@ -34,7 +35,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
         with held(directory, limit=limit):
             yield
         return
-    deadline = None if limit is None else time.monotonic() + limit
+    waiting = Waiting(directory, time.monotonic(), float("inf") if limit is None else limit)
     with contextlib.ExitStack() as stack:
         descriptor = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
         stack.callback(os.close, descriptor)
@@ -46,7 +47,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
             if not _is_locked_by_root(status):
                 _try_lock(descriptor)  # the holder may just have ended
                 break
-            if deadline is not None and time.monotonic() >= deadline:
+            if waiting.is_over(time.monotonic()):
                 raise BlockingIOError(f"{directory} is locked")
             time.sleep(PAUSE)
         try:

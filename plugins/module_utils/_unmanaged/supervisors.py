@@ -20,6 +20,7 @@ from .._core.model import Keeper, RunCommand
 from .._deployment.containers import Engine
 from .._deployment.service import Service
 from .._machine import process as _process
+from .._machine.waiting import Waiting
 from . import static_pods as _static_pods
 
 # The kubelet may notice a change after 20 s, and gives a server another 30 s.
@@ -108,9 +109,9 @@ class Keepers:
         """
         earliest_end = time.monotonic() + (0.0 if pid else self._driver(keeper).reaction_seconds())
         notes = self.retire(keeper)
-        deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
+        waiting = Waiting("the exit of the server", time.monotonic(), STOP_TIMEOUT_SECONDS)
         while _process.is_etcd(pid) or time.monotonic() < earliest_end:
-            if time.monotonic() > deadline:
+            if waiting.is_over(time.monotonic()):
                 self.restore(keeper)
                 raise ServiceError(
                     f"{keeper} did not stop its server within {STOP_TIMEOUT_SECONDS:g} s.",

@@ -25,6 +25,7 @@ from ..._deployment.systemd import SystemdService
 from ..._machine import process as _process
 from ..._machine.files import changing, read_text, write_whole
 from ..._machine.locks import directory_lock
+from ..._machine.waiting import Waiting
 
 # --- Restart a DNS server without refusing queries ---
 #
@@ -390,13 +391,13 @@ class Dnsmasq:
 
     def _wait(self, service: SystemdService, since: float, previous: int = 0, *, serves: bool = False) -> None:
         """:raises ServiceError: timed out before a process other than ``previous`` was running, or serving."""
-        deadline = time.monotonic() + _STARTS_WITHIN
+        waiting = Waiting(f"the start of {service.name}", time.monotonic(), _STARTS_WITHIN)
         while True:
             observed = service.observed()
             runs = observed.state == "active" and observed.main_pid not in (0, previous)
             if runs and (not serves or any(holder.pid == observed.main_pid for holder in self._holders())):
                 return
-            if observed.state == "failed" or time.monotonic() > deadline:
+            if observed.state == "failed" or waiting.is_over(time.monotonic()):
                 log = service.log(since=since)
                 raise ServiceError(
                     f"{service.name}.service does not {'serve' if runs else 'start'}{': ' if log else ''}"

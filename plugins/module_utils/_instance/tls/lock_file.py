@@ -18,6 +18,7 @@ import typing as t
 
 from ..._core.errors import Refused
 from ..._machine.files import PAUSE, remove_file, unlinked
+from ..._machine.waiting import Waiting
 
 LOCK_FILE = ".lock"
 _TIMEOUT_SECONDS = 60.0
@@ -32,10 +33,10 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
     :raises OSError: the lock file cannot be created.
     """
     lock_path = os.path.join(path, LOCK_FILE)
-    deadline = time.monotonic() + _TIMEOUT_SECONDS
+    waiting = Waiting(lock_path, time.monotonic(), _TIMEOUT_SECONDS)
     descriptor = _try_to_lock(lock_path)
     while descriptor is None:
-        if time.monotonic() >= deadline:
+        if waiting.is_over(time.monotonic()):
             raise Refused(
                 f"Another process has locked {os.path.join(shown_as or path, LOCK_FILE)} "
                 f"(waited {_TIMEOUT_SECONDS:g} s).",

@@ -321,6 +321,7 @@ from ..module_utils._core.errors import InvalidInput, Refused
 from ..module_utils._core.identity import Identity, known_ids
 from ..module_utils._core.model import RunCommand
 from ..module_utils._data_directory.datadir import observe
+from ..module_utils._machine.unresponsive import require_responsive
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, run_module
 
 _NICE = 10
@@ -433,6 +434,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
     """:raises SnapshotError: there is no log, or it cannot be read."""
     wanted = wanted_by(params, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}
+    require_responsive([params["path"]])
     if params["service"] and params["config_dir"]:
         Schedule(params["service"], params["config_dir"], run).flush_log()
     backups, ids = params["path"], known_cluster(params)

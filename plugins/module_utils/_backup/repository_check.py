@@ -14,6 +14,7 @@ import json
 import typing as t
 
 from .._core.settings.envfile import parse
+from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
 from .snapshot.binaries import Programs, scheduled_programs
 from .snapshot.files import SnapshotError
@@ -24,10 +25,13 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
     """Return why backups cannot be stored with the variables in new ``files``.
 
     Return an empty string if the variables are not new, or if no problem is known.
+
+    :raises Unresponsive: the file system of the backup directory does not answer.
     """
     if not files or schedule.has_secrets(files):
         return ""
     config, secrets = json.loads(files["config"]), parse(files["environment"])
+    require_responsive([config.get("directory")])
     programs = Programs("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
         present = scheduled_programs(schedule.config_path, config)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The container engines docker and podman, through their command lines.
+"""Control Docker and Podman through their command-line clients.
 
-Managed containers have the label ``quorum.etcd.service`` with the name of their unit. Containers without it are
-ignored, whatever their name. Image IDs always include ``sha256:``.
+A managed container has the label ``quorum.etcd.service``, whose value is the name of its unit. A container without this
+label is unmanaged, regardless of its name. Image IDs always include the prefix ``sha256:``.
 """
 
 from __future__ import annotations
@@ -24,8 +24,8 @@ from .._machine.trust import privilege_drop_for
 
 ENGINES = ("docker", "podman")
 LABEL = "quorum.etcd.service"
-GRACE = 30  # seconds for etcd to stop before it is killed
-LIMIT = 30.0  # seconds for a call of the engine
+GRACE = 30  # how long etcd may take to stop before it is killed
+LIMIT = 30.0
 
 _RUN = re.compile(r"(?:^|[\s/;'\"])(docker|podman)\s+run\s")
 _ON_ARM = "ETCD_UNSUPPORTED_ARCH=arm64"  # without it, etcd 3.4 does not even report its version on arm64
@@ -33,29 +33,30 @@ _TIMED_OUT = (124, -9)  # exit codes of timeout(1) after SIGTERM and SIGKILL
 
 
 class Container(t.NamedTuple):
-    """A managed container. ``pid`` is that of its main process, 0 if it is not running; ``image`` is the image's ID."""
+    """A managed container: the ``pid`` of its main process (0 if it is not running), and the ID of its ``image``."""
 
     pid: int
     image: str
 
 
 class Image(t.NamedTuple):
-    """An image with its ID and all its names, including those with a digest."""
+    """An image with its ID and all its names, including the names that contain a digest."""
 
     id: str
     names: tuple[str, ...]
 
 
 def engine_of(unit: str | None, run: RunCommand) -> Engine | None:
-    """The engine with which a unit or command line runs a container; ``None`` if it runs none."""
+    """Return the engine that a unit file or command line runs a container with, or ``None`` if it runs no container."""
     match = _RUN.search(unit or "")
     return Engine(match.group(1), run) if match else None
 
 
 class Engine:
-    """One engine. If it is missing or returns an error, methods return an empty value.
+    """The client of a container engine, ``docker`` or ``podman``.
 
-    All raise ``ServiceError`` if a call times out.
+    Methods that only read return an empty value if the engine is missing or reports an error. All methods raise
+    ``ServiceError`` if a call times out.
     """
 
     def __init__(self, name: str, run: RunCommand) -> None:
@@ -64,11 +65,11 @@ class Engine:
 
     @property
     def present(self) -> bool:
-        """Whether it is installed."""
+        """Whether the engine's client is on the PATH."""
         return shutil.which(self.name) is not None
 
     def container(self, service: str) -> Container | None:
-        """The managed container of a unit."""
+        """Return the managed container of a service, or ``None`` if there is no such container."""
         row = '{{.State.Pid}}\t{{.Image}}\t{{index .Config.Labels "' + LABEL + '"}}'
         code, out, _problem = self.call("inspect", "--type=container", f"--format={row}", service)
         words = out.strip().split("\t")
@@ -77,43 +78,50 @@ class Engine:
         return Container(pid=int(words[0]), image=_id(words[1]))
 
     def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
-        """Describe all running containers but the managed ones; also those that are ``stopped``."""
+        """Return the ``inspect`` output of the unmanaged containers that are running, or also ``stopped``."""
         code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
         found = self.described(*out.split()) if code == 0 and out.strip() else []
         return [container for container in found if LABEL not in labels_of(container)]
 
     def described(self, *containers: str) -> list[dict[str, t.Any]]:
-        """What the engine knows about those of these containers that exist, running or not."""
+        """Return the ``inspect`` output of these containers, running or not. Missing containers are left out."""
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
 
     def changes_restarts(self) -> bool:
-        """Whether it can change the restart policy of a container, which Podman cannot before 5.1."""
+        """Return whether the engine can change the restart policy of a container. Podman needs version 5.1 for this."""
         return "--restart" in self.call("update", "--help")[1]
 
     def set_restarts(self, container: str, policy: str) -> None:
-        """Change the restart policy of a container, if the engine can do that.
+        """Change the restart policy of a container. Do nothing if the engine does not support this.
 
-        :raises ServiceError: this fails.
+        :raises ServiceError: the engine reports an error.
         """
         if self.changes_restarts():
             self._do("update", f"--restart={policy}", container)
 
     def start_container(self, container: str) -> None:
-        """:raises ServiceError: it does not start."""
+        """Start an existing container.
+
+        :raises ServiceError: the container does not start.
+        """
         self._do("start", container)
 
     def stop_container(self, container: str) -> None:
-        """:raises ServiceError: it does not stop."""
+        """Stop a container. The engine kills it if it has not exited after ``GRACE``.
+
+        :raises ServiceError: the container does not stop.
+        """
         self._do("stop", f"--time={GRACE}", container, timeout=GRACE + 10)
 
     def _do(self, verb: str, *words: str, timeout: float = LIMIT) -> None:
+        """Run a subcommand of the engine, and raise ``ServiceError`` if it fails."""
         code, out, problem = self.call(verb, *words, timeout=timeout)
         if code:
             raise ServiceError(f"`{self.name} {verb} {words[-1]}` failed: {problem.strip() or out.strip()}.")
 
     def images(self) -> tuple[Image, ...]:
-        """All images with a name."""
+        """Return all local images that have a name."""
         row = "{{.ID}}\t{{.Repository}}\t{{.Tag}}\t{{.Digest}}"
         code, out, _problem = self.call("image", "ls", "--no-trunc", "--digests", f"--format={row}")
         names: dict[str, list[str]] = {}
@@ -126,7 +134,7 @@ class Engine:
                 digests.setdefault(image, []).append(words[3])
             try:
                 name = str(ImageName.parse(f"{words[1]}:{words[2]}"))
-            except ValueError:  # it has no name
+            except ValueError:  # the image has no name
                 continue
             names.setdefault(image, []).append(name)
         # A digest is valid for all names of the image.
@@ -142,7 +150,10 @@ class Engine:
         )
 
     def image_id(self, name: str) -> str:
-        """The ID of the image with this name or ID; empty if there is none, or it has another digest than the name."""
+        """Return the ID of the local image with this name. An ID is returned unchanged.
+
+        Return an empty string if there is no such image, or if the name contains a digest that the image does not have.
+        """
         if re.match(r"sha256:[0-9a-f]{64}\Z", name):
             return name
         try:
@@ -153,14 +164,15 @@ class Engine:
         return "" if wanted.digest and wanted.digest not in digests else image
 
     def fetched(self, name: ImageName) -> str:
-        """The ID of the image that was pulled by this name."""
+        """Return the ID of the local image that was pulled under this name, or an empty string."""
         return self._inspect(name.pullable)[0]
 
     def digests(self, image: str) -> tuple[str, ...]:
-        """The digests of its manifest."""
+        """Return the repository digests of a local image."""
         return self._inspect(image)[1]
 
     def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
+        """Return the ID and the repository digests of a local image. Both are empty if the image is missing."""
         row = "{{.Id}}{{range .RepoDigests}}\t{{.}}{{end}}"
         code, out, _problem = self.call("image", "inspect", f"--format={row}", image)
         identifier, *digests = out.strip().split("\t")
@@ -169,14 +181,15 @@ class Engine:
         return _id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
 
     def storage(self) -> str:
-        """The directory that contains its images."""
+        """Return the directory in which the engine stores its images."""
         field = {"docker": "{{.DockerRootDir}}", "podman": "{{.Store.GraphRoot}}"}[self.name]
         code, out, _problem = self.call("info", f"--format={field}")
         return out.strip() if code == 0 else ""
 
     def version(self, image: str) -> tuple[str, str]:
-        """The version that the etcd in an image reports; empty if it has none that runs on this machine, with what the
-        engine says then.
+        """Run ``etcd --version`` in a temporary container of an image, and return the pair (version, error output).
+
+        If etcd does not run on this machine, the version is empty. Otherwise the error output is empty.
         """
         code, out, problem = self.call(
             *("run", "--rm", "--network=none", "--read-only", "--log-driver=none", "--entrypoint=etcd"),
@@ -185,9 +198,9 @@ class Engine:
         return (_told_version(out), "") if code == 0 else ("", problem or out)
 
     def stop(self, service: str) -> None:
-        """Stop the container of a unit, if it is still running.
+        """Stop the managed container of a service, if it is still running.
 
-        :raises ServiceError: it does not stop, or the engine does not answer.
+        :raises ServiceError: the container does not stop, or the engine does not answer.
         """
         if self.container(service) is None:
             return
@@ -200,21 +213,26 @@ class Engine:
             )
 
     def relabels(self) -> bool:
-        """Whether it gives mounted files a label for SELinux. Docker only does if its daemon is configured for that."""
+        """Return whether the engine gives mounted files an SELinux label.
+
+        Docker does so only if its daemon has SELinux support enabled. If Docker does not answer, return true.
+        """
         if self.name != "docker":
             return True
         code, options, _problem = self.call("info", "--format={{.SecurityOptions}}")
         return code != 0 or "selinux" in options
 
     def call(self, *words: str, timeout: float = LIMIT) -> tuple[int, str, str]:
-        """Call the engine. Returns exit code (127 if it is not installed), stdout and stderr.
+        """Run the engine's client with these arguments, and return its exit code, stdout and stderr.
 
-        :raises ServiceError: the call timed out after ``timeout`` seconds and was killed.
+        The exit code is 127 if the engine is not installed.
+
+        :raises ServiceError: the call took longer than ``timeout`` seconds and was killed.
         """
         if not self.present:
             return 127, "", f"{self.name} is not installed"
         limit = ["timeout", "--kill-after=5", f"{timeout:g}"]
-        # A shell returns an exit code if the program cannot be executed, instead of an exception.
+        # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
         code, out, problem = self._run([*limit, "/bin/sh", "-c", 'exec "$0" "$@"', self.name, *words])
         if code in _TIMED_OUT:
             command = " ".join(word for word in (self.name, *words) if not word.startswith("-"))
@@ -226,9 +244,9 @@ class Engine:
 
 
 class Programs:
-    """The etcd programs of releases, which are directories or images.
+    """Access to the etcd binary of a release, which is either a directory or a container image.
 
-    An image is given by its name, or by name, ID and user separated by spaces, as in the files of an instance.
+    An image is given by its name, or by its name, ID and user separated by spaces, as ``Files.release`` returns it.
     """
 
     def __init__(self, engine: Engine | None, run: RunCommand) -> None:
@@ -236,27 +254,31 @@ class Programs:
         self._run = run
 
     def executable(self, release: str) -> str:
-        """The ``executable`` of a process that runs this release; for an image ``IMAGE_ID/etcd``."""
+        """Return the ``executable`` that is observed for a process that runs this release.
+
+        This is the resolved path of the binary, or ``IMAGE_ID/etcd`` for an image.
+        """
         image = self._image(release)
         return os.path.realpath(os.path.join(release, "etcd")) if image is None else f"{image}/etcd"
 
     def exist(self, release: str) -> bool:
-        """Whether the program or image exists."""
+        """Return whether the etcd binary or the image of a release exists on this host."""
         image = self._image(release)
         return os.path.exists(os.path.join(release, "etcd")) if image is None else bool(image)
 
     def version(self, release: str) -> str:
-        """The version that its etcd reports, empty if it reports none."""
+        """Run the release's ``etcd --version``, and return the version, or an empty string if that fails."""
         image = self._image(release)
         if image is not None:
             return self._engine.version(image)[0] if self._engine and image else ""
-        # A shell returns an exit code if the program cannot be executed, instead of an exception.
+        # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
         binary = os.path.join(release, "etcd")
         command = ["/bin/sh", "-c", f'{_ON_ARM} exec "$0" --version', binary]
         code, out, _problem = self._run([*privilege_drop_for(binary), *command])
         return _told_version(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:
+        """Return the image ID of a release, an empty string if the image is missing, or ``None`` for a directory."""
         written = re.search(r" (sha256:\S+) ", release)
         if written is not None:
             return written.group(1)
@@ -264,10 +286,11 @@ class Programs:
 
 
 def _told_version(out: str) -> str:
+    """Extract the version from the output of ``etcd --version``. Return an empty string if it has no version."""
     match = re.search(r"^etcd Version: (\S+)", out, re.MULTILINE)
     return match.group(1) if match else ""
 
 
 def _id(text: str) -> str:
-    """Add the algorithm, which podman often omits."""
+    """Return an image ID with the prefix ``sha256:``, which Podman often omits."""
     return text if text.startswith("sha256:") else f"sha256:{text}"

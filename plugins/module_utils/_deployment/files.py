@@ -2,7 +2,32 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The files and directories of one instance: environment, release link, and the previous ones during an update."""
+"""Read and write the configuration directory of an instance, including the files that a rollback needs.
+
+Files are written atomically: a temporary file is synced and then renamed. The directory contains::
+
+    etcd.env          the environment of a member that has been bootstrapped or has joined, 0640
+    bootstrap.env     additional environment until then, which may contain a secret, 0600
+    etcdctl.env       the environment for shells that run etcdctl, 0644
+    etcdctl           an etcdctl wrapper for this instance, linked from a directory on the PATH, 0755
+    package-scripts/  the systemctl that the scripts of RPM packages run, see ``package_guard``
+    package-guard     the dpkg hook that protects the server from package scripts, 0755
+    away, away.json   the launcher of the host tool and its settings, see ``host_tool.launcher``
+    release           a symbolic link to the release directory
+    container.env     replaces that link for a container: the image, image ID and user, read by the unit
+    changes.log       the most recent changes, 0644
+    previous/         the files that an update has replaced, until the server is healthy, 0700
+    adopted/          how the server ran before it was adopted, 0700
+
+Only root needs to read the environment files, because the service manager passes them to the server.
+
+``previous/`` holds the last healthy configuration. If an update finds this directory, an earlier update was interrupted
+or failed, and the directory is kept. If the directory is empty, the update is the instance's first start.
+
+If ``previous/`` contains the file ``unmanaged``, the update is an adoption. The directory then holds the unit of the
+unmanaged server, or describes its supervisor in the file ``keeper``. When the adoption succeeds, the directory is
+renamed to ``adopted/``, so that the adoption can be reverted.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +59,7 @@ from .host_tool.launcher import COMMAND as AWAY
 from .host_tool.launcher import AwayCommand
 from .package_guard import SCRIPTED, PackageGuard
 
-# --- The last changes of an instance, in a file beside its configuration ---
+# --- The change log of an instance ---
 
 FILE = "changes.log"
 _KEPT = 20
@@ -43,7 +68,10 @@ _RUN = re.compile(r"(.*) \[run ([0-9a-f]+)\]\Z")
 
 
 def note_change(config_dir: str, text: str, now: float, run: str | None = None) -> None:
-    """Add a change that was made, by the run with this ID. A full disk does not make it fail."""
+    """Append a timestamped line to the instance's ``changes.log``, and drop the oldest lines beyond a fixed limit.
+
+    ``run`` is the ID of the run that made the change. Write errors, such as a full disk, are ignored.
+    """
     path = os.path.join(config_dir, FILE)
     line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIME}} {printable(' '.join(text.split()))}"
     line += f" [run {run}]" if run else ""
@@ -53,11 +81,12 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
 
 
 def past_changes(config_dir: str) -> tuple[PastChange, ...]:
-    """The last changes, the newest last."""
+    """Return the entries of the instance's ``changes.log``, oldest first."""
     return tuple(_parsed(read_text(os.path.join(config_dir, FILE)).splitlines()))
 
 
 def _parsed(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
+    """Parse lines of ``changes.log``, and skip lines that do not start with a timestamp."""
     for line in lines:
         moment, _blank, text = line.partition(" ")
         with contextlib.suppress(ValueError):  # the file was edited by hand
@@ -66,38 +95,18 @@ def _parsed(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
             yield PastChange(time, *known.groups()) if known else PastChange(time, text)
 
 
-# --- The files and directories of one instance: environment, release link, and the previous ones during an update ---
-#
-# Files are written atomically: to a temporary file that is synced and renamed.
-#
-#     CONFIG/etcd.env         environment of a formed member, 0640
-#     CONFIG/bootstrap.env    additional environment until it has formed, may hold a secret, 0600
-#     CONFIG/etcdctl.env      for shells that run etcdctl, 0644
-#     CONFIG/etcdctl          the command for this instance, 0755; linked from a directory on the PATH
-#     CONFIG/package-scripts/ what the scripts of rpm's packages run instead of systemctl, with a file of rpm's
-#     CONFIG/away             starts the host tool to drain or fence the member, with away.json; see ``away``
-#     CONFIG/package-guard    keeps the scripts of a distribution's package from the server, with a file of dpkg's, 0755
-#     CONFIG/release          link to the release directory
-#     CONFIG/changes.log      the last changes, 0644
-#     CONFIG/container.env    instead of the link for a container: image, image ID and user; read by the unit
-#     CONFIG/previous/        what an update replaces, until the server is healthy, 0700
-#     CONFIG/adopted/         what ran the server before it was adopted, 0700
-#
-# ``previous/`` holds the last healthy configuration. An update that finds it follows an interrupted or failed one,
-# and keeps it. If it is empty, the update was the instance's first start. If it holds a file ``unmanaged``, something
-# else had set up the server: only its unit was saved, and in ``keeper`` what ran it instead. Once the server is
-# adopted, this becomes ``adopted/``, to go back to. Environment files need to be readable by root only, as the
-# service manager reads them.
+# --- The configuration directory ---
 
 ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, PREVIOUS = "etcd.env", "bootstrap.env", "etcdctl.env", "release", "previous"
 CONTAINER = "container.env"
 ADOPTED = "adopted"
 COMMAND = "etcdctl"
-PROGRAMS = "programs"  # copied out of an image, see _snapshot.programs
+PROGRAMS = "programs"  # binaries that were copied out of a container image
 _CONTAINER_KEYS = ("QUORUM_IMAGE", "QUORUM_IMAGE_ID", "QUORUM_USER")
 _ID = "sha256:"
 UNIT, VERSION, UNMANAGED, KEEPER, LISTENERS = "unit", "version", "unmanaged", "keeper", "listeners.env"
-# How an unmanaged server talks to others, which an adopted one must still do when it returns to its former unit.
+# The connection settings of an unmanaged server, with etcd's defaults. An adopted server can return to its previous
+# unit only if it still communicates in the same way.
 _LISTENING = {
     "ETCD_LISTEN_CLIENT_URLS": "http://localhost:2379",
     "ETCD_LISTEN_PEER_URLS": "http://localhost:2380",
@@ -105,18 +114,20 @@ _LISTENING = {
     "ETCD_PEER_KEY_FILE": "",
     "ETCD_PEER_TRUSTED_CA_FILE": "",
 }
-_FORMER_NAMES = {PREVIOUS: "former", UNIT: "definition", UNMANAGED: "foreign"}  # until commit e451198
-# What a run cannot write again from the inventory. It is ignored if another user could have changed it.
+_FORMER_NAMES = {PREVIOUS: "former", UNIT: "definition", UNMANAGED: "foreign"}  # names that earlier releases used
+# Entries that a run cannot regenerate from the inventory. An entry is ignored if another user could have changed it.
 RECORDS = (BOOTSTRAP, PREVIOUS, _FORMER_NAMES[PREVIOUS], ADOPTED, PROGRAMS, SCRIPTED)
 
 
 @dataclasses.dataclass(frozen=True)
 class PreviousFiles:
-    """What an update replaced; ``None`` for files that did not exist. ``began`` is when the update began (epoch).
+    """The configuration that an update has replaced. A field is ``None`` if its file did not exist.
 
-    ``release`` is a directory, or a container's image, image ID and user, separated by spaces. ``unmanaged``: something
-    else had set up the server, which ``keeper`` ran in a container. ``listeners`` are that server's settings for
-    connections, empty if they are unknown.
+    * ``release`` is a directory, or a container's image, image ID and user, separated by spaces.
+    * ``began`` is when the update began, in seconds since the epoch.
+    * ``unmanaged`` is true if the update adopts an unmanaged server.
+    * ``keeper`` is the supervisor of that server, if it was not the instance's own unit.
+    * ``listeners`` are the connection settings of that server, and are empty if they are unknown.
     """
 
     environment: str | None = None
@@ -135,24 +146,27 @@ class PreviousFiles:
 
     @property
     def variables(self) -> dict[str, str]:
+        """The variables in the previous environment file."""
         return self.dialect.parse(self.environment or "")
 
     @property
     def blank(self) -> bool:
-        """Whether there is nothing to roll back to: the update is the instance's first start."""
+        """Whether there is nothing to roll back to, because the update is the instance's first start."""
         return not self.unmanaged and (self.environment is None or self.unit is None)
 
 
 @dataclasses.dataclass
 class Files:
-    """The files of the instance in ``config_dir``. Methods that write return whether anything changed.
+    """The files of the instance in ``config_dir``.
 
-    With ``dry`` they return whether anything would change, and write nothing. All raise ``DataError`` for errors of the
-    operating system.
+    Methods that write return whether they changed anything. With ``dry``, they write nothing and return whether they
+    would change anything. All methods raise ``DataError`` for errors of the operating system.
 
-    ``container`` is for instances that run in a container: it maps the name of an image to its ID and the user for the
-    engine, separated by a space. Environment files are then written in the engine's syntax. ``command`` is the
-    instance's etcdctl. ``guard`` is for instances with the names of a distribution's package.
+    * ``container`` is set if the instance runs in a container. It maps the name of an image to the image ID and the
+      user for the engine, separated by a space. Environment files are then written in the engine's syntax.
+    * ``command`` is the instance's etcdctl wrapper.
+    * ``guard`` protects the server from the scripts of distribution packages.
+    * ``away`` is the launcher of the host tool.
     """
 
     config_dir: str
@@ -167,7 +181,7 @@ class Files:
         return _environment.RAW if self.container else _environment.QUOTED
 
     def parse(self, text: str) -> dict[str, str]:
-        """The variables in the text of an environment file."""
+        """Parse the content of an environment file, in the syntax of this instance's deployment."""
         return self._dialect.parse(text)
 
     def path(self, name: str) -> str:
@@ -175,12 +189,13 @@ class Files:
 
     @contextlib.contextmanager
     def locked(self, limit: float | None = None, *, make: bool = False) -> t.Iterator[None]:
-        """Lock the instance against other runs on this host. Does nothing with ``dry``.
+        """Lock the instance's directory against other runs on this host during a ``with`` block.
 
-        Locks the instance's directory, which ``make`` creates if it is missing.
+        Nothing is locked with ``dry``, or if the directory is missing and ``make`` does not ask to create it. Without a
+        ``limit``, the wait has no deadline. That is safe because the module that holds the lock exits when it stops
+        making progress.
 
-        :raises Refused: another process still held the lock after ``limit`` seconds. Without one, it may take any time:
-            modules end when nothing moves.
+        :raises Refused: another process still holds the lock after ``limit`` seconds.
         """
         if self.dry:
             yield
@@ -201,22 +216,26 @@ class Files:
             yield
 
     def read(self, name: str) -> str | None:
-        """The text of a file, ``None`` if it does not exist."""
+        """Return the content of a file in the configuration directory, or ``None`` if the file does not exist."""
         with changing(self.path(name), "read", DataError):
             return _read(self.path(name))
 
     def release(self) -> str | None:
-        """The target of the release link, or a container's image, image ID and user; ``None`` if there is neither."""
+        """Return the selected release, or ``None`` if no release is selected.
+
+        The result is the target of the release link, or a container's image, image ID and user, separated by spaces.
+        """
         with changing(self.path(RELEASE), "read", DataError):
             return _read_release(self.config_dir)
 
     def environment(self) -> str | None:
-        """The text of ``etcd.env``; ``None`` if there is none, or only that of another tool."""
+        """Return the content of ``etcd.env``, or ``None`` if the file is missing or another tool has written it."""
         return None if self.has_other_environment() else self.read(ENVIRONMENT)
 
     def has_other_environment(self) -> bool:
-        """Whether another tool has written ``etcd.env``, as etcdadm does.
+        """Return whether another tool, such as etcdadm, has written ``etcd.env``.
 
+        The file counts as another tool's if no release is selected and the file lacks the collection's digest variable.
         The collection selects a release before it writes the file, and removes the release before the file.
         """
         if self.release() is not None:
@@ -224,7 +243,7 @@ class Files:
         return DIGEST not in (self.read(ENVIRONMENT) or DIGEST)
 
     def observed(self) -> ObservedFiles:
-        """The files with secrets hidden; ``unit`` is left to the caller."""
+        """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``."""
         environment, bootstrap = self.environment(), None
         if not is_untrusted_record(self.path(BOOTSTRAP)):
             bootstrap = self.read(BOOTSTRAP)
@@ -242,14 +261,14 @@ class Files:
         )
 
     def write_environment(self, environment: t.Mapping[str, str], dialect: _environment.Dialect | None = None) -> bool:
-        """Write ``etcd.env``, in the ``dialect`` of the previous unit if that is to run again."""
+        """Write ``etcd.env``. Pass the ``dialect`` of the previous unit if that unit is going to run again."""
         return self._write(ENVIRONMENT, (dialect or self._dialect).render(environment), 0o640)
 
     def write_bootstrap(self, environment: t.Mapping[str, str]) -> bool:
         return self._write(BOOTSTRAP, self._dialect.render(environment), 0o600)
 
     def write_etcdctl(self, environment: t.Mapping[str, str]) -> bool:
-        """Write ``etcdctl.env`` and the command."""
+        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper from a directory on the PATH."""
         changed = self._write(ETCDCTL, _etcdctl_wrapper.render_environment(environment), 0o644)
         if self.command is None:
             return changed
@@ -257,7 +276,7 @@ class Files:
         return self._link_command(self.command.link) or changed
 
     def _link_command(self, link: str) -> bool:
-        """Put the command on the PATH, unless another program has its name or a release is in that directory."""
+        """Create ``link`` to the etcdctl wrapper, unless that path exists or is in the selected release's directory."""
         with changing(link, "written", DataError):
             directory = os.path.dirname(link)
             if os.path.lexists(link) or os.path.realpath(self.path(RELEASE)) == os.path.realpath(directory):
@@ -268,7 +287,7 @@ class Files:
         return True
 
     def write_guard(self) -> bool:
-        """Keep the scripts of a distribution's package from the server."""
+        """Write the files that protect the server from the scripts of distribution packages, if they are outdated."""
         if self.guard is None or not self._lacks_guard(self.guard):
             return False
         for path, (text, mode) in self.guard.files.items():
@@ -279,10 +298,11 @@ class Files:
         return True
 
     def _lacks_guard(self, guard: PackageGuard) -> bool:
+        """Return whether a file of the package guard is missing, outdated or changeable by another user."""
         return guard.missing() or any(map(_is_untrusted, guard.files))
 
     def write_away(self) -> bool:
-        """Write the command that stops the server before its machine reboots."""
+        """Write the launcher that drains the server before a reboot, if it is missing or outdated."""
         if self.away is None or not self.away.missing():
             return False
         with changing(self.away.path, "written", DataError):
@@ -291,7 +311,7 @@ class Files:
         return True
 
     def link_release(self, target: str) -> bool:
-        """Select the release to run, a directory or an image.
+        """Select the release to run: point the release link to a directory, or write an image to ``container.env``.
 
         :raises ServiceError: the engine does not have the image.
         """
@@ -312,10 +332,10 @@ class Files:
         return not any(_is_untrusted(self.path(name)) for name in (RELEASE, CONTAINER))
 
     def _trusted_environment(self) -> str | None:
-        """Return the text of ``etcd.env`` to roll back to.
+        """Return the content of ``etcd.env`` to save for a rollback, or ``None`` if the file does not exist.
 
         If another user could change the file, keep only etcd's settings. The unit also passes the file to commands that
-        run as root, for which a variable such as ``LD_PRELOAD`` selects the code.
+        run as root, where a variable such as ``LD_PRELOAD`` would let that user run code.
         """
         text = _read(self.path(ENVIRONMENT))
         if text is None or not _is_untrusted(self.path(ENVIRONMENT)):
@@ -325,7 +345,7 @@ class Files:
         return dialect.render({name: value for name, value in dialect.parse(text).items() if name.startswith(kept)})
 
     def drop_bootstrap(self) -> bool:
-        """Remove ``bootstrap.env``: the member has formed."""
+        """Remove ``bootstrap.env``, which a member no longer needs once it is part of a cluster."""
         return self._remove([self.path(BOOTSTRAP)])
 
     def save_previous(
@@ -337,9 +357,12 @@ class Files:
         keeper: Keeper | None = None,
         settings: t.Mapping[str, str] | None = None,
     ) -> None:
-        """Copy the current files to ``previous/``, unless an earlier update that did not succeed has left it.
+        """Save the current environment, release and ``unit`` in ``previous/`` for a rollback.
 
-        :param settings: those of an unmanaged server, as no other file has them.
+        If an unfinished update has left that directory behind, it is kept unchanged.
+
+        :param keeper: the supervisor of an unmanaged server.
+        :param settings: the settings of an unmanaged server, whose connection settings are saved in no other file.
         """
         previous = self.path(PREVIOUS)
         with changing(previous, "written", DataError):
@@ -370,16 +393,22 @@ class Files:
             sync(self.config_dir)
 
     def previous(self) -> PreviousFiles | None:
-        """What an unfinished update replaced; ``None`` if there is none."""
+        """Return the configuration that an unfinished update has replaced, or ``None`` if no update is unfinished."""
         return self._saved(_existing(self.config_dir, PREVIOUS))
 
     def former(self) -> PreviousFiles | None:
-        """What ran the server before it was adopted; ``None`` if it was not. The adoption may be unfinished."""
+        """Return how the server ran before it was adopted, or ``None`` if it was never adopted.
+
+        This also works while the adoption is unfinished.
+        """
         previous = self.previous()
         return previous if previous is not None and previous.unmanaged else self._saved(self.path(ADOPTED))
 
     def reopen_adoption(self) -> None:
-        """Make the adoption of the server an update that has not succeeded, to return from it."""
+        """Rename ``adopted/`` back to ``previous/``, so that the adoption can be rolled back like a failed update.
+
+        The ``previous/`` of an ordinary update is removed first. Do nothing if the adoption is still unfinished.
+        """
         previous = self.previous()
         if os.path.isdir(self.path(ADOPTED)) and not (previous is not None and previous.unmanaged):
             self.drop_previous()
@@ -388,6 +417,7 @@ class Files:
                 sync(self.config_dir)
 
     def _saved(self, previous: str) -> PreviousFiles | None:
+        """Read the saved configuration in the directory ``previous``. Return ``None`` if it is missing or untrusted."""
         if is_untrusted_record(previous):
             return None
         with changing(previous, "read", DataError):
@@ -407,10 +437,10 @@ class Files:
             )
 
     def roll_back(self) -> PreviousFiles:
-        """Restore ``etcd.env`` and the release link; the caller restores the unit.
+        """Restore ``etcd.env`` and the release from ``previous/``, and return the saved configuration.
 
-        If the server was unmanaged, there were none, and all files are removed. ``previous/`` stays until
-        ``drop_previous``.
+        The caller restores the unit. An unmanaged server had neither file, so the collection's files are removed
+        instead. ``previous/`` stays until ``drop_previous`` is called.
 
         :raises DataError: there is nothing to restore.
         """
@@ -426,23 +456,26 @@ class Files:
         return previous
 
     def drop_previous(self) -> bool:
-        """Remove ``previous/``: the update succeeded."""
+        """Remove ``previous/``, and return whether it existed."""
         previous = _existing(self.config_dir, PREVIOUS)
         with changing(previous, "removed", DataError):
             if self.dry:
                 return self.has_previous()
-            # renamed first, so that it never looks complete while it is being removed
+            # Rename the directory first, so that a partly removed copy is never mistaken for a complete copy.
             doomed = os.path.join(self.config_dir, f".{PREVIOUS}.{os.getpid()}.old")
             try:
                 os.rename(previous, doomed)
             except FileNotFoundError:
                 return False
             shutil.rmtree(doomed)
-            self.drop_previous()  # there may be one of each name
+            self.drop_previous()  # the directory may also exist under its legacy name
         return True
 
     def finish_update(self) -> bool:
-        """Remove ``previous/``, or keep it as ``adopted/``: the update succeeded. Returns whether there was one."""
+        """Remove ``previous/`` after a successful update, and return whether it existed.
+
+        After an adoption, the directory is renamed to ``adopted/`` instead.
+        """
         previous = self.previous()
         was_lost = previous is not None and self.are_read_by(previous.unit)
         if previous is not None and previous.unmanaged and not was_lost and not self.dry:
@@ -454,16 +487,20 @@ class Files:
         return self.drop_previous()
 
     def clear(self, *, keep_certificates: bool = False) -> bool:
-        """Remove all files of the instance. ``etcd.env`` comes last: while it exists, the instance is known."""
+        """Remove all files of the instance, and return whether any existed.
+
+        ``etcd.env`` is removed last, so that the next run still recognizes the instance after an interruption.
+        """
         removed = [self.drop_bootstrap(), self.drop_previous(), self._remove_directories()]
         if not keep_certificates:
             removed.append(self._remove_certificates())
         return self._remove_all() or any(removed)
 
     def end_adoption(self, environment: t.Mapping[str, str]) -> None:
-        """Remove all files of a server that runs with its former unit again, but for the certificates that it uses.
+        """Remove the collection's files after a server has returned to the unit that it had before its adoption.
 
-        ``previous/`` comes last: while it exists, another run can continue.
+        Certificates that the server's ``environment`` refers to are kept. ``previous/`` is removed last, so that the
+        next run can continue after an interruption.
         """
         self.reopen_adoption()
         self.drop_bootstrap()
@@ -473,12 +510,14 @@ class Files:
         self.drop_previous()
 
     def _remove_directories(self) -> bool:
+        """Remove the extracted binaries, ``adopted/`` and ``package-scripts/``. Return whether any existed."""
         return self._remove(map(self.path, (PROGRAMS, ADOPTED, SCRIPTED)))
 
     def _remove_certificates(self, used: t.Collection[str] = ()) -> bool:
-        """Remove the certificates that the collection manages, and their directory unless it has others.
+        """Remove the certificates and keys that the collection manages, and their directory if it is then empty.
 
-        Another tool may use files of the same names.
+        Paths in ``used`` are kept, because another tool may use files of the same names. Return whether there was
+        anything to remove.
         """
         directory = self.path(TLS)
         with changing(directory, "removed", DataError):
@@ -488,39 +527,45 @@ class Files:
                 name for name in managed_files(names) if os.path.realpath(os.path.join(directory, name)) not in kept
             ]
             if doomed and not self.dry:
-                for name in sorted(doomed, key=is_authority):  # last, since the others are recognised by them
+                for name in sorted(doomed, key=is_authority):  # CA files go last: they identify the other files
                     os.unlink(os.path.join(directory, name))
                 if len(doomed) == len(names):
                     os.rmdir(directory)
         return bool(doomed)
 
     def is_managed(self) -> bool:
-        """Whether the server is one of the collection, and not one that is yet to be adopted or is being adopted."""
+        """Return whether the collection manages the server. This is false before and during an adoption."""
         previous = _existing(self.config_dir, PREVIOUS)
         if not os.path.exists(self.path(ENVIRONMENT)) or os.path.exists(_existing(previous, UNMANAGED)):
             return False
         try:
             return not self.has_other_environment()
-        except DataError:  # only root may read it
+        except DataError:  # only root may read etcd.env
             return True
 
     def are_read_by(self, unit: str | None) -> bool:
-        """Whether this is a unit of the collection. Its server may have lost its files."""
+        """Return whether a unit refers to this instance's files, which means that the collection has written it.
+
+        The files themselves may have been lost.
+        """
         return self.path(BOOTSTRAP) in (unit or "")
 
     def has_previous(self) -> bool:
-        """Whether an update has begun and not succeeded."""
+        """Return whether a trusted ``previous/`` exists, which means that an update has begun and not yet succeeded."""
         previous = _existing(self.config_dir, PREVIOUS)
         return os.path.isdir(previous) and not is_untrusted_record(previous)
 
     def sweep(self) -> None:
-        """Remove temporary files of a killed run."""
+        """Remove the temporary files that a killed run has left in the configuration directory."""
         names = (FILE, AWAY, ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, CONTAINER, PREVIOUS, _FORMER_NAMES[PREVIOUS])
         ours = tuple(f".{name}." for name in names)
         self._remove(self.path(name) for name in list_directory(self.config_dir) if name.startswith(ours))
 
     def _remove_all(self) -> bool:
-        """Remove the files of a formed member; whether any existed."""
+        """Remove the environment, release, change log, etcdctl wrapper, package guard and launcher.
+
+        Return whether any of these files existed. Nothing is removed if another tool has written ``etcd.env``.
+        """
         paths = [self.path(name) for name in (FILE, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
         link = self.command.link if self.command is not None else ""
         if os.path.islink(link) and os.readlink(link) == self.path(COMMAND):
@@ -532,7 +577,10 @@ class Files:
         return self._remove(paths)
 
     def _remove(self, paths: t.Iterable[str]) -> bool:
-        """Remove files and directories, one after the other also for a crash of the machine; whether any existed."""
+        """Remove files and directories in the given order, and return whether any existed.
+
+        Each removal is synced, so the order also holds if the machine crashes.
+        """
         present = [path for path in paths if os.path.lexists(path)]
         for path in [] if self.dry else present:
             with changing(path, "removed", DataError):
@@ -541,6 +589,7 @@ class Files:
         return bool(present)
 
     def _write(self, name: str, text: str, mode: int) -> bool:
+        """Write a file unless it already has this content and mode and is trusted. Return whether it was written."""
         path = self.path(name)
         with changing(path, "written", DataError):
             if _read(path) == text and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
@@ -557,28 +606,30 @@ def is_untrusted_record(path: str) -> bool:
 
 
 def _is_untrusted(path: str) -> bool:
+    """Return whether this process is root and another user can change ``path`` itself."""
     with contextlib.suppress(OSError):  # reading the file reports the error
         return os.geteuid() == 0 and is_changeable(path)
     return False
 
 
 def release_name(release: str | None) -> str | None:
-    """A release as in the desired state: for a container only the image's name."""
+    """Return a release as the desired state names it: a directory unchanged, or an image without its ID and user."""
     return release if release is None else release.partition(f" {_ID}")[0]
 
 
 def release_file(release: str) -> str:
-    """The file that selects this release."""
+    """Return the name of the file that selects a release: ``release`` for a directory, else ``container.env``."""
     return RELEASE if release.startswith("/") else CONTAINER
 
 
 def _existing(directory: str, name: str) -> str:
-    """The path of a file or directory, under its former name if only that exists."""
+    """Return the path of ``name`` in a directory, or the path with its legacy name if only that path exists."""
     path, former = os.path.join(directory, name), os.path.join(directory, _FORMER_NAMES[name])
     return former if os.path.exists(former) and not os.path.exists(path) else path
 
 
 def _read(path: str) -> str | None:
+    """Return the content of a file, or ``None`` if it does not exist. Unsafe links are not followed."""
     try:
         with open(path, encoding="utf-8", opener=open_pinned) as file:
             return file.read()
@@ -592,12 +643,16 @@ def _read_keeper(path: str) -> Keeper | None:
 
 
 def _listeners(settings: t.Mapping[str, str]) -> dict[str, str]:
+    """Return the listen URLs and peer TLS files in ``settings``, with etcd's defaults for unset URLs."""
     values = {name: settings.get(name) or default for name, default in _LISTENING.items()}
     return {name: value for name, value in values.items() if value}
 
 
 def _read_release(directory: str) -> str | None:
-    """The release that ``directory`` selects; during a switch it may have both files for a moment."""
+    """Return the release that ``directory`` selects, or ``None``. See ``Files.release`` for the format.
+
+    ``container.env`` takes precedence over the link, because both exist briefly while the deployment changes.
+    """
     text = _read(os.path.join(directory, CONTAINER))
     if text is None:
         link = os.path.join(directory, RELEASE)
@@ -607,6 +662,7 @@ def _read_release(directory: str) -> str | None:
 
 
 def _write_release(directory: str, release: str) -> None:
+    """Select a release in ``directory`` with either the link or ``container.env``, and remove the other file."""
     container, link = os.path.join(directory, CONTAINER), os.path.join(directory, RELEASE)
     if release_name(release) != release:
         values = dict(zip(_CONTAINER_KEYS, release.split(" ")))

@@ -2,17 +2,17 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What keeps the scripts of a distribution's package from a server that has the package's names.
+"""Protect a server from the scripts of a distribution's etcd package, which uses the same service name and paths.
 
-Debian's package stops ``etcd.service`` when it is removed, restarts it when it is updated, and deletes the user
-``etcd`` and ``/var/lib/etcd`` when it is purged, whoever runs a server there. The guard is a program that dpkg runs
-before and after its own work.
+Debian's package stops ``etcd.service`` when it is removed and restarts the service when it is updated. When it is
+purged, it deletes the user ``etcd`` and ``/var/lib/etcd``. It does all this even if it did not set up the server. The
+guard is a hook script that dpkg runs before and after each operation.
 
-Scripts of rpm's packages stop it, too, and disable it when the package is installed. They find a ``systemctl`` that
-leaves ``etcd.service`` alone, since the guard changes the PATH on which they run.
+The scripts of RPM packages also stop the service, and disable it when the package is installed. The guard changes the
+PATH of these scripts, so that they find a ``systemctl`` wrapper that ignores ``etcd.service``.
 
-needrestart restarts services after an update of their libraries, or of the container engine's client that runs them, on
-all hosts at about the same time. Where there is one, a file excepts the server, whatever its name.
+needrestart restarts a service after an update of its libraries or of its container engine's client, on all hosts at
+about the same time. If needrestart is installed, a configuration file excludes the server, regardless of its name.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from .._machine.files import read_text
 PROGRAM, SCRIPTED = "package-guard", "package-scripts"
 _PACKAGES = ("etcd-server", "etcd")
 
-# dpkg stops where a hook fails, so these never do.
+# dpkg aborts if a hook fails, so these hooks always succeed.
 _HOOKS = """\
 # Written by quorum.etcd, whose server has the names of Debian's package: see the program.
 pre-invoke=[ ! -x {0} ] || {0} before || :
@@ -89,9 +89,11 @@ $nrconf{{override_rc}}{{'^{}\\.service$'}} = 0;
 
 
 class PackageGuard:
-    """The guard of one instance. ``root`` is for tests.
+    """The package guard of one instance.
 
-    ``has_names``: the instance has the service or the data directory of a distribution's package.
+    ``has_names`` is true if the instance uses the service name or the data directory of a distribution's package. The
+    attribute ``files`` maps the path of each file that this machine needs to its content and mode. ``root`` is for
+    tests.
     """
 
     def __init__(self, service: str, config_dir: str, *, has_names: bool = True, root: str = "/") -> None:
@@ -101,7 +103,7 @@ class PackageGuard:
         # dpkg ignores files with other characters in their names.
         name = f"quorum-{re.sub('[^A-Za-z0-9_-]', '-', service)}"
         self._scripts: dict[str, tuple[str, int]] = {}
-        # The program first: package managers do without it, but not with half a guard.
+        # Each script is listed, and so written, before the file that activates it. A script alone does no harm.
         if has_names and self._has("etc/dpkg/dpkg.cfg.d"):
             program = os.path.join(config_dir, PROGRAM)
             self._scripts[program] = (_PROGRAM.replace("CONFIG_DIR", config_dir), 0o755)
@@ -116,13 +118,14 @@ class PackageGuard:
             self.files[exception] = (_EXCEPTION.format(re.escape(service)), 0o644)
 
     def missing(self) -> bool:
-        """Whether the machine has programs that need a guard, but not this one."""
+        """Return whether any guard file that this machine needs is missing or has different content."""
         return _differ(self.files)
 
     def threat(self) -> str:
-        """The package that could harm the server; empty if there is none.
+        """Return the name of an installed package whose scripts could harm the server, or an empty string.
 
-        One of dpkg that was removed, but not purged, has its scripts, too. rpm has no guard for the package's program.
+        A Debian package that was removed but not purged still has its scripts. With RPM, the guard cannot protect a
+        server that runs the package's own binary.
         """
         if not self._has_names:
             return ""
@@ -138,4 +141,5 @@ class PackageGuard:
 
 
 def _differ(files: t.Mapping[str, tuple[str, int]]) -> bool:
+    """Return whether any of these files is missing or does not have the given content. Modes are not compared."""
     return any(read_text(path) != text for path, (text, _mode) in files.items())

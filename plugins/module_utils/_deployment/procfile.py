@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A server as an entry of a Procfile, for users without root."""
+"""Run a server as an entry of a Procfile, for users without root privileges."""
 
 from __future__ import annotations
 
@@ -26,12 +26,14 @@ _TAIL = 256 * 1024
 
 
 class ProcfileService(Service):
-    """The entry ``ENTRY: COMMAND`` of ``DIRECTORY/Procfile``, run as ``RUNNER start ENTRY`` without root.
+    """The entry ``ENTRY: COMMAND`` of ``DIRECTORY/Procfile``, which is run as ``RUNNER start ENTRY``.
 
-    The runner is detached, logs to ``log/ENTRY.log`` and has its PID in ``run/ENTRY.pid``, which is written before the
-    runner is executed, so that a killed run leaves no unknown process. The entry must ``exec`` etcd, which is then a
-    descendant of the runner. A process from the PID file only counts if it is alive, works in the directory and has the
-    expected arguments. An etcd whose runner has exited is recognized by its arguments, or by ``PROCFILE_ENTRY`` in its
+    The runner is a detached process that logs to ``log/ENTRY.log``. Its PID is written to ``run/ENTRY.pid`` before the
+    runner is executed, so a killed run leaves no unknown process behind. The entry must ``exec`` etcd, which is then a
+    descendant of the runner.
+
+    The process in the PID file only counts if it is alive, has the expected arguments, and has ``DIRECTORY`` as its
+    working directory. If the runner has exited, etcd is recognized by its arguments, or by ``PROCFILE_ENTRY`` in its
     environment.
     """
 
@@ -54,7 +56,7 @@ class ProcfileService(Service):
         self._root = root
 
     def observed(self) -> ObservedService:
-        """``enabled`` equals ``exists``, as a Procfile has no such state."""
+        """Return the state of the entry. ``enabled`` equals ``exists``, because an entry cannot be disabled."""
         runner, server = self._find()
         exists = self.unit() is not None
         return ObservedService(
@@ -66,14 +68,16 @@ class ProcfileService(Service):
         )
 
     def unit(self) -> str | None:
-        """The whole line, including ``ENTRY:``, without its newline."""
+        """Return the entry's line, including ``ENTRY:`` but not the newline, or ``None`` if there is no entry."""
         return next(filter(self._is_ours, read_text(self.path).splitlines()), None)
 
     def write_unit(self, unit: str | None) -> bool:
-        """Keeps other entries unchanged, byte for byte, even with concurrent runs.
+        """Write the entry's line, or remove it if ``unit`` is ``None``. Return whether the Procfile has changed.
+
+        Other entries stay unchanged byte for byte, even with concurrent runs.
 
         :raises InvalidInput: ``unit`` is not a single line that begins with ``ENTRY:``.
-        :raises ServiceError: the Procfile cannot be read or written; it is unchanged.
+        :raises ServiceError: the Procfile cannot be read or written. The file is unchanged.
         """
         if unit is not None:
             unit = unit.rstrip("\n")
@@ -104,9 +108,11 @@ class ProcfileService(Service):
         return True
 
     def _lines(self) -> list[str]:
-        """The Procfile's lines with their newlines, preserving all bytes; empty if there is no Procfile.
+        """Return the Procfile's lines with their newlines, preserving all bytes.
 
-        :raises ServiceError: it cannot be read, so other entries would be lost.
+        The list is empty without a Procfile.
+
+        :raises ServiceError: the Procfile exists but cannot be read. Rewriting it would lose the other entries.
         """
         try:
             with open(self.path, encoding="utf-8", errors="surrogateescape", newline="") as stream:
@@ -158,9 +164,12 @@ class ProcfileService(Service):
         self.start()
 
     def stop(self) -> None:
-        """Send SIGTERM to etcd, after which its runner exits, and after 10 s SIGKILL to both.
+        """Send SIGTERM to etcd, which makes its runner exit too.
 
-        The runner gets no SIGTERM: it may pass it on, and a second one makes etcd exit without a clean shutdown.
+        Send SIGKILL to both if they are still running after 10 s.
+
+        The runner receives no SIGTERM, because it may forward the signal, and a second SIGTERM makes etcd exit without
+        a clean shutdown.
 
         :raises ServiceError: a single runner runs the whole Procfile, and would stop all other members.
         """
@@ -180,7 +189,10 @@ class ProcfileService(Service):
             os.unlink(self.pid_path)
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """Uses the time that etcd writes in each line; a line without one belongs to the previous line."""
+        """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
+
+        The time of a line is etcd's timestamp in it. A line without a timestamp belongs to the previous line.
+        """
         try:
             if os.stat(self.log_path).st_mtime < since:
                 return ()
@@ -198,10 +210,10 @@ class ProcfileService(Service):
                 kept.append(re.sub(r"^[^|{\"]{1,80}\| {0,2}", "", line).rstrip())
         return tuple(kept[-lines:])
 
-    # -- finding the processes
+    # --- Finding the processes ---
 
     def _find(self) -> tuple[int, int]:
-        """The PIDs of the runner and of etcd, 0 if it is not running."""
+        """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running."""
         runner = self._noted_pid()
         if not self._is_runner(runner):
             runner = 0
@@ -212,7 +224,7 @@ class ProcfileService(Service):
         return runner, self._orphan()
 
     def _orphan(self) -> int:
-        """The PID of this entry's etcd without its runner."""
+        """Return the PID of this entry's etcd if it is not a descendant of the recorded runner, or 0."""
         program = (self.unit() or "").split()[-1:]
         for pid in _process.every(root=self._root):
             if not _process.is_etcd(pid, root=self._root) or not self._works_here(pid) or not self._runs(pid):
@@ -224,7 +236,11 @@ class ProcfileService(Service):
         return 0
 
     def _family(self, runner: int, server: int) -> dict[int, int]:
-        """All processes to end with their start: the runner, what it forked, etcd; also what a killed runner left."""
+        """Return the processes that a stop must end, as a mapping from PID to start time in clock ticks.
+
+        These are the runner, its descendants, etcd, and runner processes above etcd that a killed runner has left
+        behind.
+        """
         pids = {runner, server} - {0}
         if runner:
             pids.update(_process.below(runner, root=self._root))
@@ -233,11 +249,11 @@ class ProcfileService(Service):
         return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
 
     def _above(self, pid: int) -> list[int]:
-        """The ancestors of a process but the first of all."""
+        """Return the PIDs of the ancestors of a process, except for PID 1."""
         return [above for above in _process.above(pid, root=self._root) if above > 1] if pid else []
 
     def _whole_runner(self, server: int) -> int:
-        """The outermost process above ``server`` that runs the whole Procfile, or 0."""
+        """Return the PID of the outermost ancestor of ``server`` that runs the whole Procfile, or 0."""
         runner = 0
         for pid in self._above(server):
             words = " ".join(_process.arguments(pid, root=self._root)).split()
@@ -246,26 +262,35 @@ class ProcfileService(Service):
         return runner
 
     def _is_runner(self, pid: int) -> bool:
+        """Return whether a process is alive and runs ``start ENTRY`` in the Procfile's directory."""
         if not pid or not self._runs(pid) or not self._works_here(pid):
             return False
-        words = " ".join(_process.arguments(pid, root=self._root)).split()  # node writes it as one
+        # Node.js joins its arguments into one string
+        words = " ".join(_process.arguments(pid, root=self._root)).split()
         return ["start", self.name] in (words[i : i + 2] for i in range(len(words)))
 
     def _runs(self, pid: int) -> bool:
+        """Return whether a process exists and is not a zombie."""
         status = _process.stat(pid, root=self._root)
         return status is not None and status.alive
 
     def _works_here(self, pid: int) -> bool:
+        """Return whether the working directory of a process is the Procfile's directory."""
         return _process.directory(pid, root=self._root) == os.path.realpath(self._directory)
 
     def _noted_pid(self) -> int:
+        """Return the PID in the PID file, or 0 if the file is missing or invalid."""
         text = read_text(self.pid_path).strip()
         return int(text) if re.match(r"\d{1,9}\Z", text) else 0
 
-    # -- doing
+    # --- Starting and stopping ---
 
     def _clean_environment(self) -> list[str]:
-        """A command's beginning: our mark, no ``ETCD_*`` of the caller, output as it comes."""
+        """Return an ``env`` command prefix for the runner.
+
+        The prefix removes inherited ``ETCD_*`` and ``QUORUM_*`` variables, sets ``PROCFILE_ENTRY``, and turns off
+        Python's output buffering.
+        """
         inherited = sorted(name for name in os.environ if name.startswith(("ETCD_", "QUORUM_")))
         unset = [word for name in inherited for word in ("-u", name)]
         return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
@@ -278,6 +303,10 @@ class ProcfileService(Service):
             )
 
     def _end(self, family: t.Mapping[int, int], *, first: int) -> None:
+        """Send SIGTERM to the process ``first``, then SIGKILL to the whole ``family`` if it does not exit in time.
+
+        :raises ServiceError: a process survives SIGKILL.
+        """
         self._signal([first], family, signal.SIGTERM)
         if self._has_ended(family):
             return
@@ -289,6 +318,7 @@ class ProcfileService(Service):
             )
 
     def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
+        """Send a signal to each of the ``pids`` that is still the process recorded in ``family``."""
         for pid in pids:
             if pid not in family or not self._is_still(pid, family[pid]):
                 continue
@@ -303,21 +333,23 @@ class ProcfileService(Service):
                 ) from error
 
     def _has_ended(self, family: t.Mapping[int, int]) -> bool:
-        """Whether all of these processes end in time."""
+        """Wait up to the grace period for all of these processes to exit, and return whether they did."""
         return look_until(
             lambda: not any(self._is_still(pid, ticks) for pid, ticks in family.items()), bool, _GRACE, 0.02
         )
 
     def _is_still(self, pid: int, ticks: int) -> bool:
+        """Return whether a process is alive and has this start time, so that its PID has not been reused."""
         status = _process.stat(pid, root=self._root)
         return status is not None and status.alive and status.ticks == ticks
 
     def _is_ours(self, line: str) -> bool:
+        """Return whether a line of the Procfile defines this entry."""
         return line.startswith(f"{self.name}:")
 
     @contextlib.contextmanager
     def _locked(self, what: str) -> t.Iterator[None]:
-        """Lock ``what`` against other runs on this machine."""
+        """Hold the lock file ``run/WHAT.lock`` against other runs on this machine during a ``with`` block."""
         directory = os.path.dirname(self.pid_path)
         try:
             os.makedirs(directory, exist_ok=True)

@@ -40,7 +40,10 @@ def run(
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
-    """:raises InvalidInput: see :func:`run`."""
+    """Verify the endpoints and the advertised URL in the proxy's unit.
+
+    :raises InvalidInput: the proxy would connect to itself, or would advertise an address that clients cannot reach.
+    """
     flags = parse_flags(_command(unit))
     host, port = listen
     for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
@@ -59,7 +62,7 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
 
 
 def _command(unit: str) -> list[str]:
-    """The words of the command that the unit starts, which may be on several lines.
+    """Return the words of the unit's ``ExecStart`` command, which may span several lines.
 
     :raises InvalidInput: a quote is not closed.
     """
@@ -71,7 +74,10 @@ def _command(unit: str) -> list[str]:
 
 
 def _credentials(world: _stateless.World, unit: str) -> bytes:
-    """Digests of the files that the unit loads. In check mode, missing files are ignored."""
+    """Return the concatenated SHA-256 digests of the files that the unit loads with ``LoadCredential=``.
+
+    :raises InvalidInput: a file cannot be read. In check mode, such files are ignored instead.
+    """
     digests = b""
     for word in re.findall(r"(?m)^LoadCredential=[^:\n]+:(.+)$", unit):
         path = word.replace("%%", "%")

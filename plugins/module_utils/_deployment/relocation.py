@@ -2,11 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Move the data of a stopped member to other directories, or only its log.
+"""Move the data directory of a stopped member, or only its WAL, to a new location.
 
-The directories that ``etcd.env`` names always have all of the data. First the new ones get it: links to the same files,
-or copies on another file system. Then ``etcd.env`` changes, and once the server is healthy, the former ones are let go.
-Until then, a file in ``previous/`` lists the moves. So a run may be killed anywhere, and another one continues.
+The directories that ``etcd.env`` names always contain all of the data:
+
+1. The new directories are filled with hard links to the same files, or with copies on another file system.
+2. ``etcd.env`` is changed.
+3. When the server is healthy, the previous directories are cleaned up.
+
+Until the last step, a file in ``previous/`` lists the moves. So a run can be killed at any point, and the next run
+continues the move.
 """
 
 from __future__ import annotations
@@ -43,40 +48,46 @@ from .files import ADOPTED, PREVIOUS, Files
 
 _MOVES = "moves.json"
 _ORIGIN = "places.json"
-_TEMPORARY = ".tmp"  # etcd ignores such files, and makes new ones
-_NOTES = {RESTORED: 0o600, FENCE_RECORD: 0o644}  # the files of the collection in a data directory, with their modes
+_TEMPORARY = ".tmp"  # etcd ignores files with this suffix, and recreates them
+# The files that the collection keeps in a data directory, with their modes.
+_NOTES = {RESTORED: 0o600, FENCE_RECORD: 0o644}
 _SNAPSHOTS = os.path.join("member", "snap")
-_RESERVE = 128 << 20  # bytes; etcd allocates two files of its log in advance
+_RESERVE = 128 << 20  # etcd preallocates two WAL files
 _BLOCK = 1 << 20
 _UNREADABLE = "the configuration of the host's mounts cannot be read"
 REMEDY = "Correct that, or set etcd_data_dir and wal-dir in etcd_settings to the present directories."
 
 
 class Places(t.NamedTuple):
-    """The directories of a member's data and of its log."""
+    """The data directory and the WAL directory (``log``) of a member."""
 
     data: str
     log: str
 
     @classmethod
     def of(cls, data: str, log: str | None = None) -> Places:
+        """Return the normalized directories. The WAL directory defaults to ``member/wal`` in the data directory."""
         return cls(os.path.normpath(data), os.path.normpath(log or os.path.join(data, "member", "wal")))
 
     @property
     def directories(self) -> tuple[str, str]:
-        """Those with files."""
+        """The two directories that contain etcd's files: ``member/snap`` and the WAL directory."""
         return os.path.join(self.data, _SNAPSHOTS), self.log
 
     @property
     def all(self) -> tuple[str, ...]:
+        """The data directory, its ``member`` subdirectory and both ``directories``, parents first."""
         return self.data, os.path.join(self.data, "member"), *self.directories
 
 
-# --- Where the data was before an adoption ---
+# --- The original location of an adopted server's data ---
 
 
 def note_origin(files: Files, places: Places) -> None:
-    """Note where what has run an adopted server expects the data, when that moves for the first time."""
+    """Record the directories in which the original supervisor of an adopted server expects the data.
+
+    Call this before the data moves. Do nothing if a location is already recorded, or if the server was not adopted.
+    """
     path = _note(files)
     if os.path.isdir(os.path.dirname(path)) and not os.path.exists(path):
         with changing(path, "written", DataError):
@@ -84,42 +95,48 @@ def note_origin(files: Files, places: Places) -> None:
 
 
 def origin(files: Files) -> Places | None:
-    """Where what has run an adopted server expects the data; ``None`` if that has never moved."""
+    """Return the recorded original directories of an adopted server, or ``None`` if its data has never moved."""
     text = read_text(_note(files))
     return Places(*json.loads(text)) if text else None
 
 
 def interrupted_origin(files: Files) -> Places | None:
-    """The same of a server whose adoption is not over."""
+    """Return the result of ``origin`` while an adoption is unfinished, and ``None`` at any other time."""
     return origin(files) if is_being_adopted(files) else None
 
 
 def _note(files: Files) -> str:
-    """In ``adopted/``, or in ``previous/`` until the server is adopted."""
+    """Return the path of the file that records the original directories, in ``previous/`` or ``adopted/``."""
     return os.path.join(files.path(PREVIOUS if is_being_adopted(files) else ADOPTED), _ORIGIN)
 
 
 def is_being_adopted(files: Files) -> bool:
-    """Whether an adoption has begun and not succeeded."""
+    """Return whether an adoption has begun and not yet succeeded."""
     previous = files.previous()
     return previous is not None and previous.unmanaged
 
 
-# --- What was moved by hand ---
+# --- Data that was moved manually ---
 
 
 class Found(t.NamedTuple):
-    """Data in the desired directories. ``doubt`` is why there may be newer data elsewhere; empty if there is none."""
+    """The directories in which a member's data was found after a manual move.
+
+    ``doubt`` is the reason why newer data may exist elsewhere, or an empty string if the data is safe to use.
+    """
 
     places: Places
     doubt: str = ""
 
 
 def moved_by_hand(present: Places, desired: Places, *, running: bool) -> Found | None:
-    """Where a member's data is now, if the ``present`` directories, those in ``etcd.env``, lack it or its log.
+    """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
 
-    A person may have moved it to the desired ones. ``running``: the member's server runs. Then only files that it has
-    open are certain to be its own: it may still write to others, which were deleted after they were copied.
+    ``present`` are the directories in ``etcd.env``. Return where the data is now. Return ``None`` if the data is still
+    in ``present``, is not complete anywhere, or cannot be read.
+
+    If the server is ``running``, the files are only certain to be current if the server has them open. Otherwise it may
+    still be writing to the originals, which were deleted after they were copied.
     """
     try:
         data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data
@@ -127,7 +144,7 @@ def moved_by_hand(present: Places, desired: Places, *, running: bool) -> Found |
         found = Places(data, next(filter(segments, logs), present.log))
         if found == present or not (segments(found.log) and _has_database(data)):
             return None
-    except OSError:  # only root may read it
+    except OSError:  # only root may read the directories
         return None
     if {is_held(data), _is_log_open(found.log)} != {running}:
         why = (
@@ -146,7 +163,7 @@ def _has_database(data: str) -> bool:
 
 
 def _is_log_open(log: str) -> bool:
-    """Whether a server writes to this log. etcd locks the last file."""
+    """Return whether a server is writing to this WAL directory, judging by etcd's lock on the last WAL file."""
     with open(segments(log)[-1], "rb", opener=open_pinned) as last:
         try:
             fcntl.lockf(last, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -155,11 +172,15 @@ def _is_log_open(log: str) -> bool:
     return False
 
 
-# --- What moves, and what is in the way ---
+# --- Planning a move ---
 
 
 def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...]:
-    """What moves, how much of it is copied, and why it cannot."""
+    """Return the moves of ``member/snap`` and the WAL that lead from ``before`` to ``after``. Nothing is changed.
+
+    Each move states whether it needs a copy, how many bytes are copied, and any problem that prevents it. ``previous``
+    is the instance's ``previous/`` directory, which lists the moves that an interrupted run has begun.
+    """
     found: list[DataMove] = []
     needed: dict[str, int] = {}
     begun = _begun(previous)
@@ -173,7 +194,7 @@ def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...
         size = _size(source) if copied else 0
         problem = _obstacle(source, target) or ("" if is_ours else _others(target, before, after))
         if copied and not problem:
-            # What a killed run has copied is there already.
+            # Data that a killed run has already copied needs no more space.
             needed[mount] = needed.get(mount, _RESERVE) + size - (_size(target) if is_ours else 0)
             free = shutil.disk_usage(there).free
             if free < needed[mount]:
@@ -183,6 +204,7 @@ def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...
 
 
 def _obstacle(source: str, target: str) -> str:
+    """Return why ``target`` is unusable (it is inside ``source``, or a mount is missing), or an empty string."""
     missing = missing_mounts([target])
     unmounted = [point for point in missing or () if is_below(target, point)]
     if is_below(os.path.realpath(target), os.path.realpath(source)):
@@ -193,7 +215,10 @@ def _obstacle(source: str, target: str) -> str:
 
 
 def _others(target: str, before: Places, after: Places) -> str:
-    """What is in the way of the member's data. A new data directory has nothing else, as etcd's user gets all of it."""
+    """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
+
+    A new data directory must contain nothing else, because all of its content is given to etcd's user.
+    """
     names = [os.path.join(target, name) for name in _content(target)]
     if target != after.log:
         others = [name for name in _content(after.data) if not any(note in name for note in _NOTES)]
@@ -203,7 +228,10 @@ def _others(target: str, before: Places, after: Places) -> str:
 
 
 def _copied_by_hand(before: Places, after: Places) -> str:
-    """What to do with the member's own data in both places; empty if there is other data."""
+    """Return advice for the user if both locations contain data of the same member.
+
+    Return an empty string if the data belongs to another member, or cannot be read.
+    """
     place, present = (after.log, before.log) if before.data == after.data else (after.data, before.data)
     with contextlib.suppress(DataError, OSError, IndexError):
         if identity(before.log) == identity(after.log):
@@ -216,39 +244,45 @@ def _copied_by_hand(before: Places, after: Places) -> str:
 
 
 def _content(directory: str) -> list[str]:
+    """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
     return [name for name in names_in(directory) if name != "lost+found" and ".aside-" not in name]
 
 
 def _files(directory: str) -> dict[str, os.stat_result]:
-    """What etcd has in a directory, without files that are incomplete or that it makes anew."""
+    """Return the status of each regular file in a directory by name, except for temporary files."""
     found = {name: os.lstat(os.path.join(directory, name)) for name in _content(directory) if _TEMPORARY not in name}
     return {name: status for name, status in found.items() if stat.S_ISREG(status.st_mode)}
 
 
 def _size(directory: str) -> int:
+    """Return the total size in bytes of the files that a move of this directory would copy."""
     return sum(status.st_size for status in _files(directory).values())
 
 
 def _mount_of(path: str) -> str:
-    """Where its file system is mounted. No file can be linked from one mount to another."""
+    """Return the mount point that contains ``path``. Hard links cannot cross mount points."""
     real = os.path.realpath(path)
     points = [mount.path for mount in mounts(read_text("/proc/self/mountinfo"))]
     return max((point for point in points if is_below(real, point)), key=len, default="/")
 
 
 def _begun(previous: str) -> list[DataMove]:
+    """Return the moves that are recorded as begun in the directory ``previous``."""
     return [decode(DataMove, move) for move in json.loads(read_text(os.path.join(previous, _MOVES)) or "[]")]
 
 
-# --- Give the new directories the data ---
+# --- Filling the new directories ---
 
 
 def carry(
     before: Places, after: Places, previous: str, owner: Owner, *, now: float, keep: t.Callable[[], None]
 ) -> None:
-    """Let the new directories have the data, too. ``keep`` is called again and again.
+    """Link or copy a member's data from ``before`` to ``after``, and leave the original files in place.
 
-    :raises DataError: there is other data or too little space, or it cannot be linked or copied.
+    The moves are recorded in the directory ``previous`` first. ``keep`` is a keep-alive callback, which is called for
+    each block during a copy.
+
+    :raises DataError: the target contains other data or has too little space, or a file cannot be linked or copied.
     """
     found = planned(before, after, previous)
     for move in found:
@@ -256,7 +290,7 @@ def carry(
             raise DataError(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
     pairs = [{move.path, move.target} for move in found]
     if any({move.path, move.target} not in pairs for move in _begun(previous)):
-        let_go(before, previous, now)  # a killed run was on its way to other directories
+        let_go(before, previous, now)  # a killed run had begun a move to different directories
     if not _begun(previous):
         with changing(os.path.join(previous, _MOVES), "written", DataError):
             write_whole(os.path.join(previous, _MOVES), json.dumps([encode(move) for move in found]), 0o644)
@@ -282,9 +316,9 @@ def _copy_attributes(source_path: str, target_path: str) -> None:
 
 
 def how_far(previous: str) -> str:
-    """How much of the data has been copied to another file system; empty if none is."""
+    """Return the progress of the copies to another file system as "SIZE of SIZE", or an empty string without copies."""
     copies, size = [move for move in _begun(previous) if move.copied], 0
-    with contextlib.suppress(OSError):  # a whole file gets another name
+    with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
         for move in copies:
             size += sum(os.path.getsize(os.path.join(move.target, name)) for name in _content(move.target))
     return f"{size_text(size)} of {size_text(sum(move.size for move in copies))}" if copies else ""
@@ -292,9 +326,9 @@ def how_far(previous: str) -> str:
 
 @contextlib.contextmanager
 def locked(data_dir: str) -> t.Iterator[None]:
-    """Keep etcd from the data: it waits for this lock when it starts.
+    """Hold the lock on the member's database during a ``with`` block. A starting etcd waits for this lock.
 
-    :raises DataError: a process has the data open.
+    :raises DataError: a process has the database open.
     """
     path = os.path.join(data_dir, _SNAPSHOTS, "db")
     with changing(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
@@ -306,13 +340,14 @@ def locked(data_dir: str) -> t.Iterator[None]:
 
 
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Let a directory have the same files, each a link, or a copy that was read again."""
+    """Make ``target`` contain exactly the files of ``source``, each as a hard link or a verified copy."""
     with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
         _mirror_pinned(pinned_source, pinned_target, keep)
     sync(os.path.dirname(target))
 
 
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
+    """Do the work of ``_mirror`` on directory paths that no other user can redirect."""
     wanted, present = _files(source), _files(target)
     for name in _content(target):
         if name not in wanted:
@@ -323,21 +358,24 @@ def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None
         partial = os.path.join(target, name + _TEMPORARY)
         try:
             os.link(os.path.join(source, name), partial, follow_symlinks=False)
-        except OSError:  # another file system, or one without links
+        except OSError:  # a different file system, or a file system without hard links
             _copy(os.path.join(source, name), partial, keep)
         os.replace(partial, os.path.join(target, name))
     sync(target)
 
 
 def _is_same(first: os.stat_result, second: os.stat_result) -> bool:
-    """Whether both are the same file, or one is a copy of the other and neither has changed since."""
+    """Return whether two files are the same inode, or have the same owner, size and modification time."""
     return os.path.samestat(first, second) or (
         (first.st_uid, first.st_size, first.st_mtime_ns) == (second.st_uid, second.st_size, second.st_mtime_ns)
     )
 
 
 def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Copy a file to the disk, and compare what the disk has then."""
+    """Copy a file with its owner and attributes, and verify the copy by reading it back from the disk.
+
+    :raises DataError: the copy differs from the original.
+    """
     with open(source, "rb", opener=unlinked) as reader, open(target, "x+b", opener=unlinked) as writer:
         require_regular(reader.fileno(), source)
         for block in iter(lambda: reader.read(_BLOCK), b""):
@@ -358,17 +396,20 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
         shutil.copystat(descriptor_path(reader.fileno()), descriptor_path(writer.fileno()))
 
 
-# --- Let the former ones go ---
+# --- Cleaning up ---
 
 
 def let_go(present: Places, previous: str, now: float) -> list[str]:
-    """Leave the other directories of a move that is over, or was given up. Returns what was done.
+    """Clean up the unused side of each recorded move, after the move has finished or was abandoned.
 
-    Links to the same files and unfinished copies are removed. Data that was copied from there is moved aside.
+    ``present`` are the directories that the member uses now. Hard links and abandoned copies are removed. Original data
+    that was copied to another file system is moved aside instead. The record of the moves is removed last.
+
+    Return a description of each directory that was moved aside or left in place.
     """
     done = []
     begun = _begun(previous)
-    for move in reversed(begun):  # the log may have been in the data
+    for move in reversed(begun):  # WAL first, because it may be inside the data directory
         has_moved = move.target in present.directories
         left = move.path if has_moved else move.target
         with changing(left, "cleaned up", DataError):
@@ -396,7 +437,7 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 
 
 def _remove(directory: str) -> None:
-    """Remove etcd's files, and its directories if they are empty then."""
+    """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
         for name in _content(pinned):
             remove_file(os.path.join(pinned, name))

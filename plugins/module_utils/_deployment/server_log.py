@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find in a server's log why it is not healthy. Pure: lines in, lines out."""
+"""Extract from a server's log lines why the server is not healthy. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -12,23 +12,24 @@ import typing as t
 from .._client.gateway import json_object
 from .._core.settings.environment import SECRETS
 
-MAX_LINES = 20  # lines in a result
+MAX_LINES = 20
 
 _STACK = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
 _FATAL = ("panic", "fatal")
 _SEVERE = ("error", "dpanic", *_FATAL)
-# of Go's runtime and of container engines
+# The prefixes of fatal messages from Go's runtime and from container engines.
 _PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
-# causes, though etcd logs other errors that follow from them later
+# These errors are root causes, so they take precedence over the errors that etcd logs after them.
 _CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
-# usage hints of container engines
+# Matches the usage hints that container engines print after an error.
 _HINT = re.compile(r"\s*(See '|Run '|Usage: )")
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
-    """The last lines without stack traces, at most ``MAX_LINES``; of a long log half are the last errors.
+    """Return at most ``MAX_LINES`` of the last log lines, without stack traces.
 
-    When it starts, etcd logs all of its variables. Lines with secrets are left out.
+    If the log is longer, up to half of the result is reserved for the most recent errors. Lines that name a secret
+    variable are left out, because etcd logs all of its variables when it starts.
     """
     lines = [_STACK.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
     if len(lines) <= MAX_LINES:
@@ -39,10 +40,14 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def summary(lines: t.Sequence[str]) -> str:
-    """The message of the last error, or else of the last warning with an error, or else the last line."""
+    """Return the message that best explains a failure, or an empty string if there are no lines.
+
+    In order of preference, this is the last known root cause, the last error, the last warning that has an ``error``
+    field, or the last line.
+    """
     causes = [line for line in lines if any(cause in str(_record(line).get("error")) for cause in _CAUSES)]
     severe = [line for line in lines if _is_severe(line)]
-    # invalid settings are logged as warnings before etcd exits
+    # etcd logs invalid settings as warnings before it exits.
     errors = [line for line in lines if _record(line).get("error")]
     others = [line for line in lines if line.strip() and not _HINT.match(line)]
     for line in (causes or severe or errors or others)[-1:]:
@@ -67,4 +72,5 @@ def _is_severe(line: str) -> bool:
 
 
 def _record(line: str) -> dict[str, t.Any]:
+    """Parse the JSON object in a log line. Return an empty dictionary if the line has no such object."""
     return json_object("".join(line.partition("{")[1:])) or {}

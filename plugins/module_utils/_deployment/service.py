@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The interface of the services that run a server (``systemd``, ``procfile``)."""
+"""Define the interface of the services that run a server, which ``systemd`` and ``procfile`` implement."""
 
 from __future__ import annotations
 
@@ -14,47 +14,53 @@ from .._machine.files import changing, remove_file, write_whole
 
 
 class Service(t.Protocol):
-    """The interface of all kinds of services. All methods raise ``ServiceError``. ``path`` is the file of its unit."""
+    """The interface of all kinds of services. ``path`` is the file that contains the unit.
+
+    All methods raise ``ServiceError`` on failure.
+    """
 
     name: str
     path: str
 
     def observed(self) -> ObservedService:
-        """The service's current state."""
+        """Return the current state of the service."""
 
     def unit(self) -> str | None:
-        """The text of the unit on disk, or the Procfile entry; ``None`` if there is none."""
+        """Return the content of the unit file or the Procfile entry, or ``None`` if it does not exist."""
 
     def write_unit(self, unit: str | None) -> bool:
-        """Write or, for ``None``, remove the unit. Returns whether that was a change."""
+        """Write the unit, or remove it if ``unit`` is ``None``. Return whether anything changed."""
 
     def enable(self) -> bool:
-        """Start it at boot. Returns whether that was a change."""
+        """Enable the service at boot. Return whether anything changed."""
 
     def disable(self) -> bool:
-        """Do not start it at boot. Returns whether that was a change."""
+        """Disable the service at boot. Return whether anything changed."""
 
     def start(self) -> None:
-        """Start it unless it is running, without waiting until it is ready."""
+        """Start the service unless it is running. Do not wait until it is ready."""
 
     def restart(self) -> None:
-        """Stop it if it is running, and start it, without waiting until it is ready."""
+        """Stop the service if it is running, and start it. Do not wait until it is ready."""
 
     def stop(self) -> None:
-        """Stop it unless it is stopped, and wait until it has exited."""
+        """Stop the service if it is running, and wait until it has exited."""
 
     def pause(self) -> None:
-        """As ``stop``, but a container of another tool keeps its restart policy."""
+        """Stop the service like ``stop``, but leave the restart policy of an unmanaged container unchanged."""
         self.stop()
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """The last log lines since ``since`` (epoch), newest last; empty if the log is unreadable."""
+        """Return the last ``lines`` log lines after ``since`` (seconds since the epoch), oldest first.
+
+        The result is empty if the log is unreadable.
+        """
 
 
 def write_text(path: str, text: str | None) -> None:
-    """Replace a file atomically, or remove it.
+    """Replace a file atomically with mode 0644, or remove the file if ``text`` is ``None``.
 
-    :raises ServiceError: this is not possible.
+    :raises ServiceError: the file cannot be written or removed.
     """
     with changing(path, "written", ServiceError):
         if text is None:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Files that etcd reads only when it starts: CA certificates and the keys of its JWT tokens.
+"""Detect changes to the files that etcd reads only at startup: CA certificates and JWT signing keys.
 
-To detect that a running server needs a restart, it is started with digests of these files in its environment.
-Certificates and their keys are not included: etcd reads them again for each connection.
+A server is started with digests of these files in its environment, which later show whether it needs a restart. Its own
+certificates and their keys are not included, because etcd reloads them for each connection.
 """
 
 from __future__ import annotations
@@ -27,9 +27,11 @@ _SECRET = "TOKEN_PRIV_KEY"
 
 
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
-    """The digests, as environment variables. Unreadable files are left out.
+    """Return the digests of the startup files that ``environment`` names, as environment variables.
 
-    :param on_host: maps a path of the server to one on this host.
+    Unreadable files are left out.
+
+    :param on_host: maps a path as the server sees it to the path on this host.
     """
     variables = {}
     for name, path in _files(environment).items():
@@ -39,21 +41,25 @@ def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]
 
 
 def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
-    """The files that have changed since a process with this environment was started."""
+    """Return the paths of the startup files that have changed since a process with this environment was started."""
     now = digests(environment, on_host)
     changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
     return tuple(dict.fromkeys(path for name, path in _files(environment).items() if FILE_DIGEST + name in changed))
 
 
 def _files(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Paths from the server's settings, by the name of the digest."""
+    """Return the paths of the startup files in a server's settings, by the name suffix of their digest variable."""
     paths = {name: environment[f"ETCD_{name}"] for name in _AUTHORITIES if environment.get(f"ETCD_{name}")}
     keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
     return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
 
 
 def _digest(path: str, *, secret: bool) -> str:
-    """A digest of the content; of a secret only of time and size, as a short secret could be guessed from it."""
+    """Return a short digest of a file's content.
+
+    For a ``secret`` file, only the modification time and size are hashed, because a short secret could be guessed from
+    a digest of its content.
+    """
     if secret:
         kept = os.stat(path)
         content = f"{kept.st_mtime_ns} {kept.st_size}".encode()

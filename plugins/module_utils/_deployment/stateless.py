@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a systemd service that has no data, such as a proxy.
+"""Run a systemd service that has no data, such as a proxy, and so can be restarted at any time.
 
-It can be restarted at any time. The unit sets an environment variable to a digest of itself and of the files that the
-service reads when it starts. The service is restarted if the running process has another digest.
+The unit sets an environment variable to a digest of the unit and of the files that the service reads at startup. The
+service is restarted if the running process has a different digest.
 """
 
 from __future__ import annotations
@@ -29,14 +29,19 @@ from .._machine.waiting import Waiting
 from .service import Service
 
 _POLL = 0.1
-# Seconds that a service must keep running, unless systemd knows when it is ready. One that cannot listen exits at once.
+# How long a service must keep running to count as started, unless it reports its readiness to systemd. A service that
+# cannot listen exits immediately.
 _STEADY = 1.0
 _LOOPS = 3
 _READY = ("Type=notify", "Type=forking")
 
 
 class Running(t.NamedTuple):
-    """The main process. ``digest`` is that of its start; ``replaced``: its program has been replaced since."""
+    """The main process of a service.
+
+    ``digest`` is the digest that the process was started with. ``replaced`` is true if its binary has been replaced
+    since.
+    """
 
     pid: int
     digest: str
@@ -44,7 +49,7 @@ class Running(t.NamedTuple):
 
 
 def observe(pid: int, *, root: str = "/proc") -> Running | None:
-    """Observe a process; ``None`` if it has exited, or does not run its program yet."""
+    """Return the state of a service's process, or ``None`` if it has exited or has not executed its binary yet."""
     status, environment = _process.stat(pid, root=root), _process.environment(pid, root=root)
     if status is None or not status.alive or not (status.loaded or environment):
         return None
@@ -53,7 +58,7 @@ def observe(pid: int, *, root: str = "/proc") -> Running | None:
 
 
 def accepts(host: str, port: int) -> bool:
-    """Whether a connection is accepted. A wildcard address is checked on loopback."""
+    """Return whether a TCP connection to this address succeeds. A wildcard address is tested on loopback."""
     target = {"0.0.0.0": "127.0.0.1", "::": "::1", "": "127.0.0.1"}.get(host, host)
     try:
         with socket.create_connection((target, port), timeout=1):
@@ -64,7 +69,11 @@ def accepts(host: str, port: int) -> bool:
 
 @dataclasses.dataclass
 class Outcome:
-    """The actions: ``define``, ``enable``, ``restart`` or ``remove``. In check mode, those that would be taken."""
+    """The result of ``run`` or ``remove``.
+
+    ``actions`` lists what was done, or would be done in check mode: ``define``, ``enable``, ``restart`` or ``remove``.
+    ``before`` and ``after`` are the contents of the unit, or ``None`` without a unit.
+    """
 
     actions: list[str]
     before: str | None
@@ -74,7 +83,7 @@ class Outcome:
 
 @dataclasses.dataclass(frozen=True)
 class World:
-    """A service, and the functions to observe it, which a test can replace."""
+    """A service, with the observation functions and the clock, which tests can replace. ``dry`` is check mode."""
 
     service: Service
     observe: t.Callable[[int], Running | None] = observe
@@ -84,7 +93,7 @@ class World:
 
     @property
     def kept(self) -> str:
-        """The file with the unit that served last, until another one does. After a killed run, it still exists."""
+        """The path of the backup of the last working unit. It exists during a restart, and after a killed run."""
         return f"{self.service.path}.previous"
 
 
@@ -99,13 +108,14 @@ def run(
 ) -> Outcome:
     """Run the service with this unit, enable it at boot, and wait until it accepts connections at ``listen``.
 
-    If it does not start, the previous unit is restored, after a call of ``restore`` for the files that it reads. If
-    the service was not running, it is stopped.
+    If the service does not start, the previous unit is restored and restarted. If the service was not running before,
+    it is stopped instead.
 
-    :param read: what the service reads when it starts, or a digest of it.
+    :param read: the content of the files that the service reads at startup, or a digest of that content.
+    :param restore: a function that restores those files. It is called before the previous unit is restored.
     :raises InvalidInput: the unit is not valid.
     :raises Refused: the service belongs to another tool.
-    :raises ServerFailed: the service does not start; ``details["log"]`` has its last log lines.
+    :raises ServerFailed: the service does not start. ``details["log"]`` has its last log lines.
     :raises ServiceError: systemd fails.
     """
     stamped_unit, digest = stamped(unit, read)
@@ -147,7 +157,10 @@ def run(
 
 
 def _raise_if_queued(service: Service) -> None:
-    """Fail without a rollback if systemd has not tried to start the service yet: a stop would cancel that start."""
+    """Raise ``ServerFailed`` if the start of the service is still queued in systemd.
+
+    There is no rollback in that case, because stopping the service would cancel the queued start.
+    """
     observed = service.observed()
     if observed.queued:
         raise ServerFailed(
@@ -178,7 +191,10 @@ def remove(world: World) -> Outcome:
 
 
 def _refuse_unmanaged(service: Service, unit: str | None, process: Running | None) -> None:
-    """:raises Refused: another tool has written the unit, or runs the service with one in another directory."""
+    """Verify that the collection has set up the service, or that the service does not exist.
+
+    :raises Refused: another tool has written the unit, or runs the service from a unit in another directory.
+    """
     if not is_stateless_unit(unit) if unit else process is not None and not process.digest:
         raise Refused(
             f"Another tool has set up {service.name}.service on this host. It was not changed.",
@@ -188,14 +204,18 @@ def _refuse_unmanaged(service: Service, unit: str | None, process: Running | Non
 
 
 def _forget(world: World) -> None:
+    """Remove the backup of the last working unit."""
     with changing(world.kept, "removed"):
         remove_file(world.kept)
 
 
 def stamped(unit: str, loaded: bytes = b"") -> tuple[str, str]:
-    """Add a digest of the unit and of the files that it loads. Returns the new unit and the digest.
+    """Add a variable to a unit that holds a digest of the unit and of ``loaded``.
 
-    :raises InvalidInput: the unit does not have exactly one section ``[Service]``, or already sets the digest.
+    Return the new unit and the digest.
+
+    :param loaded: the content of the files that the service reads at startup, or a digest of that content.
+    :raises InvalidInput: the unit does not have exactly one ``[Service]`` section, or already sets the digest.
     """
     digest = hashlib.sha256(unit.encode() + loaded).hexdigest()[:16]
     stamped_unit, sections = re.subn(r"(?m)^\[Service\]$", f"[Service]\nEnvironment={DIGEST}={digest}", unit)
@@ -207,7 +227,10 @@ def stamped(unit: str, loaded: bytes = b"") -> tuple[str, str]:
 
 
 def _wait(world: World, digest: str, listen: tuple[str, int], timeout: float) -> int:
-    """Wait until the service accepts connections. Returns its PID, or 0 after ``timeout`` seconds or some crashes."""
+    """Wait until a process with this ``digest`` is stable and accepts connections, and return its PID.
+
+    Return 0 after ``timeout`` seconds, or earlier if the service keeps crashing.
+    """
     waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
     ready = any(word in (world.service.unit() or "") for word in _READY)
@@ -226,7 +249,10 @@ def _wait(world: World, digest: str, listen: tuple[str, int], timeout: float) ->
 
 
 def _roll_back(world: World, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
-    """Restore the previous unit. Returns a sentence about the result."""
+    """Restore and restart the ``previous`` unit, or stop the service if ``previous`` is ``None``.
+
+    Return a sentence about the result for the error message.
+    """
     if previous is None:
         world.service.stop()
         return "It was stopped."
@@ -240,6 +266,6 @@ def _roll_back(world: World, previous: str | None, listen: tuple[str, int], time
 
 
 def shown(listen: tuple[str, int]) -> str:
-    """The address and port as text."""
+    """Format an address and port as ``HOST:PORT``, with brackets around an IPv6 address."""
     host, port = listen
     return f"{bracketed(host)}:{port}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A server, or another service of the collection, as a systemd unit."""
+"""Run a server, or another service of the collection, as a systemd unit."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ _COMMAND = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
 class SystemdService(Service):
     """The system unit ``NAME.service``. ``root`` is for tests.
 
-    If the unit runs a container engine's client, the main process is that of the container, and if it runs a shell or a
-    script, it is the server below that.
+    If the unit runs a container engine's client, the container's main process is reported as the main process. If the
+    unit runs a shell or a script, the etcd process that it has started is reported.
     """
 
     _PROPERTIES = (
@@ -62,9 +62,9 @@ class SystemdService(Service):
         self._images: dict[int, str] = {}
 
     def observed(self) -> ObservedService:
-        """Observe the unit with one call of systemctl, unless its start is queued.
+        """Return the state of the unit. This takes a single systemctl call, unless a start is queued.
 
-        Without a running systemd, only ``exists`` and ``defined`` are known.
+        If systemd is not running, only ``exists`` and ``defined`` are known.
         """
         if not self._manager_runs:
             return ObservedService(name=self.name, exists=os.path.exists(self.path), defined=written_at(self.path))
@@ -73,7 +73,7 @@ class SystemdService(Service):
         queued_behind = self._queued_behind(shown)
         engine = self._engine(main_pid)
         if engine is not None:
-            # The container takes a while to start. It has certainly exited only while systemd waits to restart it.
+            # A container takes a while to start. It has certainly exited only if systemd is waiting to restart it.
             state = "active" if state == "activating" and shown.get("SubState") != "auto-restart" else state
             main_pid = self._server(engine, main_pid)
         elif (main_pid or state == "active") and not _process.is_etcd(main_pid):
@@ -108,10 +108,13 @@ class SystemdService(Service):
         return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
 
     def observe(self, pid: int) -> ObservedProcess | None:
-        """Observe a main process from ``observed``. The executable of a container is ``IMAGE_ID/etcd``.
+        """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
 
-        The kernel moves the start of every process when the clock is set. The link that systemd makes at each start
-        keeps the time of then, as the unit's file does.
+        For a container, the executable is reported as ``IMAGE_ID/etcd``.
+
+        The start time is the modification time of the link that systemd creates at each start. Unlike the kernel's
+        start time of a process, it does not shift when the clock is set, so it stays comparable with the time of the
+        unit file.
         """
         process = _process.observe(pid)
         if process is None:
@@ -122,20 +125,24 @@ class SystemdService(Service):
         return dataclasses.replace(process, executable=f"{self._images[pid]}/etcd", replaced=False)
 
     def _engine(self, main_pid: int) -> _containers.Engine | None:
-        """The engine of the unit on disk, or else of the running process, as the unit may have changed since."""
+        """Return the container engine that the unit file uses, or ``None`` if the service runs no container.
+
+        Fall back to the command line of the running process, because the unit may have changed since it was started.
+        """
         runs = " ".join(_process.arguments(main_pid)) if main_pid else ""
         return _containers.engine_of(self.unit(), self._run) or _containers.engine_of(runs, self._run)
 
     def _server(self, engine: _containers.Engine, main_pid: int) -> int:
+        """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running."""
         container = engine.container(self.name)
         if container is not None and container.pid:
             self._images[container.pid] = container.image
             return container.pid
-        # started by a previous unit without a container
+        # The process may have been started by a previous unit that used no container.
         return main_pid if main_pid and _process.is_etcd(main_pid) else 0
 
     def environment(self) -> dict[str, str]:
-        """The settings with which the unit would start a server, also one that is not managed."""
+        """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged."""
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in words_of(shown.get("Environment", "")) if "=" in word)
         for file in shown.get("EnvironmentFiles", "").splitlines():
@@ -143,20 +150,25 @@ class SystemdService(Service):
         command = words_of(string.Template(_COMMAND.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables))
         programs = [os.path.basename(word) for word in command]
         start = next((number for number, name in enumerate(programs) if _process.PROGRAM.match(name)), len(command))
-        is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # where paths are other ones
+        is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # paths in a container differ from the host's
         return _process.settings_of(variables, () if is_contained else command[start + 1 :], "/")
 
     def unit(self) -> str | None:
         return read_text(self.path) if os.access(self.path, os.R_OK) else None
 
     def effective_unit(self) -> tuple[str, str]:
-        """The text of the unit, wherever systemd has found it, and that of its drop-ins."""
+        """Return the content of the unit file that systemd has loaded, and the concatenated content of its drop-ins."""
         shown = self._show() if self._manager_runs else {}
         unit = read_text(shown["FragmentPath"]) if shown.get("FragmentPath") else ""
         return unit, "\n".join(map(read_text, shown.get("DropInPaths", "").split()))
 
     def write_unit(self, unit: str | None) -> bool:
-        """Also reloads systemd if a previous run was killed between writing the unit and reloading."""
+        """Write the unit, or remove it if ``unit`` is ``None``, and reload systemd.
+
+        Return whether the file has changed.
+
+        systemd is also reloaded if an earlier run was killed between writing the unit and the reload.
+        """
         if unit == self.unit():
             if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
                 self._systemctl("daemon-reload")
@@ -173,7 +185,6 @@ class SystemdService(Service):
         return self._set_enabled(False)
 
     def start(self) -> None:
-        """Resets the failure counter first: after a few crashes in a row, systemd refuses to start a unit."""
         self._begin("start")
 
     def restart(self) -> None:
@@ -195,29 +206,38 @@ class SystemdService(Service):
             engine.stop(self.name)  # it may have outlived the engine's client
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """The server's own lines, or else those of systemd about it: a program that cannot be executed logs nothing."""
+        """Return the last lines that the server has written to the journal after ``since``.
+
+        If there are no such lines, return systemd's messages about the unit: a binary that cannot be executed logs
+        nothing.
+        """
         return self._journal(f"_SYSTEMD_UNIT={self._unit}", since, lines) or self._journal(
             f"--unit={self._unit}", since, lines
         )
 
     def _journal(self, match: str, since: float, lines: int) -> tuple[str, ...]:
+        """Return the last ``lines`` journal messages after ``since`` that satisfy ``match``, oldest first."""
         if shutil.which("journalctl") is None:
             return ()
-        # In reverse, as --lines would otherwise count from --since.
+        # Read in reverse, because --lines would otherwise count from --since.
         options = ["--output=cat", "--quiet", "--reverse", f"--since=@{since:.6f}", f"--lines={lines}"]
         code, out, _problem = self._run(["journalctl", match, *options])
         return tuple(line.rstrip() for line in reversed(out.splitlines()) if line.strip()) if code == 0 else ()
 
     def _show(self) -> dict[str, str]:
+        """Return the unit's ``_PROPERTIES`` from ``systemctl show``. Repeated properties are joined with newlines."""
         out = self._systemctl("show", "--property", ",".join(self._PROPERTIES))
         shown: dict[str, str] = {}
         for name, equals, value in (line.partition("=") for line in out.splitlines()):
-            if equals:  # there is a line for each file
+            if equals:  # EnvironmentFiles has one line for each file
                 shown[name] = f"{shown[name]}\n{value}" if name in shown else value
         return shown
 
     def _set_enabled(self, wanted: bool) -> bool:
-        """Enable or disable the unit. The reload takes 0.3 s and is only needed while systemd has the unit loaded."""
+        """Enable or disable the unit, and return whether anything changed.
+
+        The daemon reload takes 0.3 s, and is skipped for an inactive unit, which systemd does not keep loaded.
+        """
         self._require_manager()
         shown = self._show()
         if (shown.get("UnitFileState") == "enabled") == wanted:
@@ -227,11 +247,16 @@ class SystemdService(Service):
         return True
 
     def _begin(self, verb: str) -> None:
+        """Queue a ``start`` or ``restart`` job for the unit, without waiting for the job.
+
+        The failure counter is reset first, because systemd refuses to start a unit after several crashes in a row.
+        """
         self._require_manager()
         self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
         self._systemctl(verb, "--no-block")
 
     def _systemctl(self, verb: str, *options: str) -> str:
+        """Run a systemctl command for this unit and return its output. Raise ``ServiceError`` if it fails."""
         unit = [] if verb == "daemon-reload" else [self._unit]
         code, out, problem = self._run(["systemctl", verb, *options, *unit])
         if code:
@@ -250,9 +275,10 @@ class SystemdService(Service):
 
 
 def _server_in(unit: str, main_pid: int) -> int:
-    """The only server that a unit's shells have started, which may have ended since; 0 if there is none, or more.
+    """Return the PID of the etcd process that a unit's shell or script has started. The shell may have exited since.
 
-    A unit whose program is another one, such as k0s, supervisord, cron or a user's systemd, is not there for etcd.
+    Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 if the unit runs a different
+    application, such as k0s, supervisord, cron or a user's systemd, because such a unit does not exist to run etcd.
     """
     running = [pid for pid in _process.every() if _process.is_etcd(pid) and _process.unit_of(pid) == unit]
     found = [pid for pid in running if not _process.in_container(pid)]
@@ -264,6 +290,6 @@ def _server_in(unit: str, main_pid: int) -> int:
 
 
 def _drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
-    """The drop-ins that override how the server is started, with what they override."""
+    """Return the drop-ins that override how the server starts, as a mapping from path to the overridden settings."""
     overrides = {path: start_overrides(read_text(path), lambda name: read_text(name.lstrip("-"))) for path in paths}
     return {path: words for path, words in overrides.items() if words}

@@ -45,7 +45,11 @@ class InstancePaths:
 
 
 def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
-    """Return the directories in which etcd writes. It creates a WAL next to its final path and renames it."""
+    """Return the directories in which etcd must be able to write.
+
+    These include the parent of a separate WAL directory, because etcd creates that directory next to its final path and
+    then renames it.
+    """
     return (data_dir, wal_dir, os.path.dirname(os.path.normpath(wal_dir))) if wal_dir else (data_dir,)
 
 
@@ -57,19 +61,22 @@ def has_trusted_files(release: str) -> bool:
 
 
 def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
-    """Return what another user can change, parents first. Without root privileges there is nothing to protect."""
+    """Return the paths of an instance that another user can change, each with its correction, parents first.
+
+    The result is empty if this process is not root, because there are then no privileges to protect.
+    """
     if os.geteuid() != 0:
         return ()
     found: dict[str, UnsafePath] = {}
     for search in (_search_directories, _search_config_files, _search_binaries):
-        with contextlib.suppress(OSError):  # what root cannot examine, it cannot use either
+        with contextlib.suppress(OSError):  # root cannot use a path that it cannot examine
             for unsafe in search(paths):
                 found.setdefault(unsafe.path, unsafe)
     return tuple(found.values())
 
 
 def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]:
-    """Take over directories and binaries, and move untrusted records aside. Return the actions.
+    """Give unsafe directories and binaries to root, and move untrusted records aside. Return the actions as phrases.
 
     ``Files`` rewrites the generated files, and the module ``release`` reinstalls releases.
 
@@ -93,6 +100,7 @@ def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]
 
 
 def _refuse_uncorrectable(found: t.Iterable[UnsafePath], *, check_mode: bool) -> None:
+    """Raise ``Refused`` for a path that cannot be corrected or, outside check mode, still needs reinstalling."""
     for unsafe in found:
         if unsafe.correction == REFUSE or (unsafe.correction == REINSTALL and not check_mode):
             raise _refusal(unsafe)
@@ -106,27 +114,31 @@ def _refusal(unsafe: UnsafePath) -> Refused:
 
 
 def _describe(unsafe: UnsafePath) -> str:
+    """Return the phrase for the ``actions`` list that describes how an unsafe path is corrected."""
     if unsafe.correction == TAKE_OVER:
         return f"make {unsafe.path} writable by root only"
     return f"move {unsafe.path} aside, as another user could change it"
 
 
 def _move_aside(path: str) -> None:
+    """Move a path into a new private directory ``untrusted-*`` next to it."""
     directory, name = os.path.split(path)
     os.rename(path, os.path.join(tempfile.mkdtemp(prefix="untrusted-", dir=directory), name))
     sync(directory)
 
 
 def _search_directories(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    """Yield the unsafe components of the paths to the configuration and release directories."""
     for directory in filter(os.path.isabs, (paths.config_dir, paths.release_dir, paths.release)):
         for untrusted in iter_untrusted(directory):
             yield _classify(untrusted, directory, paths, TAKE_OVER)
 
 
 def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    """Yield the generated files and the records in the configuration directory that another user can change."""
     for name in list_directory(paths.config_dir):
         path = os.path.join(paths.config_dir, name)
-        # Whoever owns these entries, their names are the collection's, and their content is never used.
+        # These names belong to the collection, so the entries can be replaced regardless of their owner.
         if name in _GENERATED and is_changeable(path):
             yield UnsafePath(path, "can be changed by another user", REWRITE)
         elif name in RECORDS and is_untrusted_record(path):
@@ -134,9 +146,10 @@ def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 
 
 def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
+    """Yield the unsafe components of the paths to the desired release's binaries and manifest."""
     if not os.path.isabs(paths.release):
         return
-    # The place decides, because whoever can change the release can also remove its manifest.
+    # Decide by the location, because a user who can change the release can also remove its manifest.
     parent, version = os.path.split(os.path.normpath(paths.release))
     is_managed = parent == os.path.normpath(paths.release_dir) and Version.parse_or_none(version) is not None
     for name in _RELEASE_FILES:
@@ -146,7 +159,11 @@ def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 
 
 def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, correction: str) -> UnsafePath:
-    """Decide what happens to a component on the way to ``destination``, which itself gets the ``correction``."""
+    """Choose the correction for an untrusted component of the path to ``destination``.
+
+    ``destination`` itself is reinstalled if ``correction`` says so. Any other path is given to root if that is safe,
+    and is refused otherwise.
+    """
     mode = os.lstat(untrusted.path).st_mode
     is_destination = untrusted.path == os.path.realpath(destination)
     is_needed_by_server = untrusted.path in map(os.path.realpath, paths.writable)

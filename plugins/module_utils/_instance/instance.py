@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One instance: where it is, and the parts through which it is observed, changed and decommissioned."""
+"""Describe where an instance is, build the objects that observe and change it, and stop or decommission it."""
 
 from __future__ import annotations
 
@@ -36,13 +36,14 @@ _OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
 
 @dataclasses.dataclass(frozen=True)
 class Instance:
-    """The location of an instance. ``service`` is the unit's name without ``.service``, or the name of a Procfile
-    entry.
+    """The service name and the directories of a server.
 
-    ``former_data_dir`` is that of a server in a container of another tool, if it differs.
-
-    ``release_dir`` contains one directory per release; for containers it is the repository of their images. ``owner``
-    is the system user of a unit. ``options`` are those of the module ``server`` with which it can be stopped.
+    * ``service`` is the unit's name without ``.service``, or the name of a Procfile entry.
+    * ``release_dir`` contains one directory per release. For containers, it is the image repository.
+    * ``former_data_dir`` is the data directory of an unmanaged server in a container, if it differs from ``data_dir``.
+    * ``runner`` is the command that runs the Procfile.
+    * ``owner`` is the system user that the unit runs the server as.
+    * ``options`` are the options of the module ``server`` that the host tool needs to stop the server.
     """
 
     service: str
@@ -59,7 +60,7 @@ class Instance:
 
     @property
     def working_dir(self) -> str:
-        """The directory to which relative paths in its environment refer."""
+        """The directory that relative paths in the server's settings refer to."""
         return self.procfile_dir if self.deployment == "procfile" and self.procfile_dir else "/"
 
 
@@ -71,7 +72,7 @@ class DesiredServer(t.NamedTuple):
 
 
 def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
-    """The instance for the options of ``instance_spec``."""
+    """Build the instance from the module options of ``instance_spec``."""
     return fill(
         Instance,
         params,
@@ -86,14 +87,17 @@ def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
 
 
 def owner_of(params: t.Mapping[str, t.Any]) -> Owner:
-    """Who owns the data of the instance, for the options of ``instance_spec`` and ``group``."""
+    """Return the owner of the instance's data, from the module options of ``instance_spec`` and ``group``.
+
+    With a Procfile, the owner is the current user.
+    """
     if params["deployment"] == "procfile":
         return Owner.current()
     return Owner(params["owner"], params["group"] or params["owner"])
 
 
 def service_of(instance: Instance, run: RunCommand) -> Service:
-    """The service of the instance.
+    """Return the service that runs the instance: a Procfile entry, or else an adoptable systemd service.
 
     :raises InvalidInput: the directory of the Procfile is not set.
     """
@@ -103,18 +107,18 @@ def service_of(instance: Instance, run: RunCommand) -> Service:
         return AdoptableService(systemd, run, instance.data_dir, files, former_data_dir=former)
     if not instance.procfile_dir:
         raise InvalidInput("The directory of the Procfile is not set.", remedy="Set procfile_dir.")
-    from .._deployment.procfile import ProcfileService  # other deployments need not compile it
+    from .._deployment.procfile import ProcfileService  # imported late, so that other deployments need not compile it
 
     return ProcfileService(instance.procfile_dir, instance.service, run, instance.runner)
 
 
 def engine_of(instance: Instance, run: RunCommand) -> _containers.Engine | None:
-    """The container engine of the instance, if it has one."""
+    """Return the container engine of the instance, or ``None`` if it does not run in a container."""
     return _containers.Engine(instance.deployment, run) if instance.deployment in _containers.ENGINES else None
 
 
 def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
-    """The instance's files. ``owner`` is needed to write those of a container."""
+    """Return the ``Files`` object of the instance. ``owner`` is needed to select the image of a container."""
     engine = engine_of(instance, run)
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
@@ -124,6 +128,7 @@ def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None,
         return Files(instance.config_dir, dry=dry, **commands)
 
     def container(name: str) -> str:
+        """Return ``IMAGE_ID UID:GID`` for the image with this name."""
         image = engine.image_id(name)
         if not image or owner is None:
             raise ServiceError(
@@ -135,7 +140,7 @@ def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None,
 
 
 def _etcdctl_of(instance: Instance) -> Command:
-    """The command of an instance, which has the instance's name unless that is ``etcd``."""
+    """Describe the instance's etcdctl wrapper, named ``etcdctl`` or, for another service, ``etcdctl-SERVICE``."""
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
     if instance.deployment in _containers.ENGINES:
         return Command(link, (f"/usr/bin/{instance.deployment}", "exec", "--interactive"), instance.service)
@@ -143,25 +148,32 @@ def _etcdctl_of(instance: Instance) -> Command:
 
 
 def _guard_of(instance: Instance) -> PackageGuard:
-    """The guard of an instance, also against the scripts of a distribution's package if it has its names."""
+    """Return the package guard of an instance.
+
+    It also guards against package scripts if the instance uses the service name or data directory of the package.
+    """
     has_names = instance.service == "etcd" or f"{instance.data_dir}/".startswith("/var/lib/etcd/")
     return PackageGuard(instance.service, instance.config_dir, has_names=has_names)
 
 
 def process_observer(service: Service) -> t.Callable[[int], ObservedProcess | None]:
-    """A function that observes a main process of the service; ``None`` if it is 0, as where there is none."""
+    """Return a function that observes the service's main process by PID, and returns ``None`` for the PID 0."""
     return service.observe if isinstance(service, AdoptableService) else _process.observe
 
 
 def paths_of(instance: Instance, unit: str) -> t.Callable[[str], str]:
-    """A function that converts a path of the unit's server to one on this host."""
+    """Return a function that converts a path as the server of ``unit`` sees it to an absolute path on this host."""
     return lambda path: on_host(unit, os.path.join(instance.working_dir, path))
 
 
 def places_of_data(
     instance: Instance, service: Service, environment: t.Mapping[str, str] | None, process: ObservedProcess | None
 ) -> tuple[str, str | None]:
-    """The data directory, and that of the WAL if it is separate. ``environment`` is the one in ``etcd.env``, if any."""
+    """Return the absolute data directory and WAL directory of a server. The latter is ``None`` unless it is set.
+
+    They come from the first available source: the running process, ``environment`` (the content of ``etcd.env``), the
+    settings of an unmanaged unit, or the instance's ``data_dir``.
+    """
     if process is not None and (process.environment or process.executable):
         return _process.data_of(process)
     if environment is None and isinstance(service, AdoptableService):
@@ -179,11 +191,12 @@ def connector(
     transport: str = "auto",
     desired: DesiredServer | None = None,
 ) -> t.Callable[[str], Client]:
-    """A function that connects to the servers of this instance's cluster.
+    """Return a function that connects to an endpoint of this instance's cluster.
 
-    If ``connection`` has no authority or client certificate, it uses those of the server, which are usually valid for
-    clients, too. They are read from ``etcd.env``, or for an unmanaged server from its process. If the server has none,
-    or they are unusable, those of the ``desired`` server are used, as other members may already have theirs.
+    If ``connection`` has no CA or no client certificate, the function uses the server's own files, which are usually
+    valid for clients too. Their paths are read from ``etcd.env``, or from the process of an unmanaged server. If the
+    server has no usable files, the files of the ``desired`` server are used, because other members may already have
+    switched to their new certificates.
 
     The instance's own server is reached at its advertised URL if its certificate is not valid for the local URL.
     """
@@ -206,7 +219,10 @@ def connector(
 
 
 def _present(instance: Instance, run: RunCommand) -> list[DesiredServer]:
-    """The settings in ``etcd.env``, or those of an unmanaged process; empty if they are unreadable."""
+    """Return the server's current environment and unit as a list with one entry, or an empty list if unreadable.
+
+    The environment comes from ``etcd.env``, or from the running process if that file does not exist.
+    """
     try:
         files = files_of(instance, run)
         text = files.read(ENVIRONMENT)
@@ -217,7 +233,11 @@ def _present(instance: Instance, run: RunCommand) -> list[DesiredServer]:
 
 
 def _with_credentials(connection: Connection, instance: Instance, sources: t.Iterable[DesiredServer]) -> Connection:
-    """Add the first readable authority, and the first readable certificate with its key."""
+    """Return the connection with its missing CA and client certificate taken from the settings of ``sources``.
+
+    The first readable CA file is used, and the first readable certificate with its key. Certificate validation is
+    turned off if a server uses ``auto-tls`` and no CA is known.
+    """
 
     def file(server: DesiredServer, name: str) -> str | None:
         path = paths_of(instance, server.unit)(server.environment.get(name, ""))
@@ -237,18 +257,20 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
 
 
 def _process_settings(instance: Instance, run: RunCommand) -> dict[str, str]:
-    """The settings of the running server."""
+    """Return the settings of the instance's running server, or an empty dictionary if it is not running."""
     service = service_of(instance, run)
     process = process_observer(service)(service.observed().main_pid)
     return process.environment if process is not None else {}
 
 
-# --- The etcd servers that run on a host, whatever has set them up ---
+# --- All etcd servers on a host, managed or not ---
 
 
 class RunningServer(t.NamedTuple):
-    """``unit`` is the systemd unit that runs it, such as ``etcd.service``; empty if none does. ``data_dir`` is the
-    directory with the data of a server in a container, and ``keeper`` what runs that.
+    """An etcd server that runs on this machine.
+
+    ``unit`` is the systemd unit that runs the server, such as ``etcd.service``, or empty. For a server in a container,
+    ``data_dir`` is its data directory on the host, and ``keeper`` is its supervisor.
     """
 
     unit: str
@@ -257,10 +279,11 @@ class RunningServer(t.NamedTuple):
 
 
 def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
-    """All etcd servers on this machine, sorted by their units. One that is part of something else only counts if there
-    are no others.
+    """Return all etcd servers on this machine, sorted by unit.
 
-    :param service: the instance's service, which is to take over a server in a container.
+    A server that is part of another product, such as k3s, is only returned if there is no other server.
+
+    :param service: the name of the instance's service, which would replace the supervisor of a server in a container.
     """
     contained = data_in_containers()
     running: list[RunningServer] = []
@@ -273,7 +296,7 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
             keeper = keeper_of(pid, service, run)
             running.append(RunningServer(keeper.unit if keeper is not None else "", contained[pid], keeper))
         else:
-            # A process may also belong to the unit of a container engine, or of a script that has started it.
+            # The process may only belong to the unit of a container engine, or of a script that has started it.
             is_main = bool(unit) and SystemdService(unit[: -len(".service")], run).observed().main_pid == pid
             running.append(RunningServer(unit if is_main else ""))
     if not running:
@@ -282,7 +305,10 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
 
 
 def instance_that_runs(instance: Instance, servers: t.Sequence[RunningServer]) -> Instance:
-    """The instance, or that of the only server on the machine if its own service runs none."""
+    """Return the instance adjusted to the service name and directories of the machine's only running server.
+
+    Return the instance unchanged unless there is exactly one server.
+    """
     if len(servers) != 1:
         return instance
     (server,) = servers
@@ -294,15 +320,13 @@ def instance_that_runs(instance: Instance, servers: t.Sequence[RunningServer]) -
     )
 
 
-# --- Stop a server, or decommission a host that is no longer a member ---
-#
-# Callers must have checked the cluster first.
+# --- Stopping and decommissioning a server. The caller must have checked the cluster first. ---
 
 
 def stop(service: Service, *, check_mode: bool, for_good: bool = True) -> list[str]:
-    """Stop the server and wait until it has exited; returns the actions.
+    """Stop the server and wait until it has exited. Return the actions, which are empty if it was already stopped.
 
-    :param for_good: what ran it before the collection must not start it again, either.
+    :param for_good: also prevent the supervisor of an unmanaged server from starting it again.
     """
     observed = service.observed()
     if not observed.main_pid and not observed.queued and observed.state in ("inactive", "failed"):
@@ -322,7 +346,7 @@ def decommission(
     keep_certificates: bool = False,
     delete: t.Callable[[str], None] | None = None,
 ) -> list[str]:
-    """Stop and disable the server, move its data aside and remove its files; returns the actions.
+    """Stop and disable the server, move its data aside, and remove its unit and files. Return the actions.
 
     ``directories`` hold the data, including a separate WAL directory. They are only deleted if ``delete`` is given.
     ``etcd.env`` is removed last, so that a killed run never leaves data without its configuration.

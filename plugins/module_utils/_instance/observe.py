@@ -73,13 +73,14 @@ from .tls.certificates import Reader, observed_certificates
 _FENCE_TIMEOUT_SECONDS = 2.0
 _LOG_LINES = 200
 _MAX_WAL_NEIGHBOURS = 3
-_LOG_MARGIN = 2.0  # seconds
+_LOG_MARGIN = 2.0  # journal lines from just before the change of the WAL directory are included
 
 
 class BackupPlace(t.NamedTuple):
-    """Where snapshots are, of which cluster, and the digest of the desired timer. ``verifies``: the newest is read.
+    """The backups to observe: the backups of ``cluster`` in ``directory``.
 
-    ``moment`` is the one to restore, in seconds since the epoch.
+    ``digest`` is the digest of the desired backup timer. With ``verifies``, the content of the newest snapshot is
+    verified. ``moment`` is the point in time to restore, in seconds since the epoch.
     """
 
     directory: str
@@ -90,7 +91,11 @@ class BackupPlace(t.NamedTuple):
 
 
 class _Backups(t.NamedTuple):
-    """The content of the backup directory. ``problem`` is why the content is unknown."""
+    """The content of the backup directory.
+
+    ``kept`` has one entry for each cluster, and ``note`` is the status of the last upload to off-site storage.
+    ``problem`` is the reason why the content is unknown, if it could not be read.
+    """
 
     kept: tuple[ObservedBackup, ...] = ()
     note: Stored = Stored()
@@ -111,15 +116,22 @@ def observe(
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
 ) -> ObservedHost:
-    """Observe an instance. Never fails because something is down, missing or unreadable.
+    """Return the observed state of an instance and its host.
 
-    ``version`` is the desired one: before an upgrade of the minor version, the log is searched for requests that it
-    does not support. ``release_path`` is the directory of an etcd that the collection does not install. If it is
-    missing, the version of the distribution's ``package`` is looked up. ``tls_files`` are the desired files for
-    TLS, by the names of their settings. ``last_entry`` reads the end of the log, to restore from what is left. A
-    firewall must open the ``ports``. ``wal_dir`` is the desired directory of the log, empty if the data is not to move.
+    Nothing that is down, missing or unreadable is an error.
 
-    Unreadable files count as empty and unreadable data as ``initialised``, described in the ``problem`` of the data.
+    Unreadable files count as empty, and unreadable data counts as ``initialised``. Both are described in the
+    ``problem`` field of the data.
+
+    :param version: the desired etcd version. Before a minor upgrade, the WAL is searched for v2 requests, which newer
+        versions do not support.
+    :param release_path: the directory of etcd binaries that the collection does not install.
+    :param package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
+    :param tls_files: the desired TLS files, by the names of their settings.
+    :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
+    :param backup: the backups to observe, if any.
+    :param ports: the TCP ports that the firewall must allow.
+    :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
     """
     service = service_of(instance, run)
     state = service.observed()
@@ -138,7 +150,8 @@ def observe(
     if process is not None:
         files_changed = outdated(process.environment, on_host)
         process = dataclasses.replace(process, outdated=files_changed, package=_process.package_of(process.executable))
-    # Before the data, so that a server that has just started is never observed as healthy without data.
+    # Check the endpoint before the data, so that a server that has just started is never observed as healthy without
+    # data.
     local = _observe_local(process, connect) if process else None
     untrusted = _untrusted_peers(process, local, tls_files or {}, on_host) if process and local else {}
     upgrades = _upgrades(version_of(local, process, files, releases), Version.parse_or_none(version))
@@ -166,7 +179,7 @@ def observe(
     if not data.initialised and process is not None:
         data = dataclasses.replace(data, held=_process.has_log_open(process.pid))
     if wal_dir and data.initialised:
-        with contextlib.suppress(OSError):  # only root may read it
+        with contextlib.suppress(OSError):  # only root may read the directories
             present, desired = Places(data.path, data.wal_path), Places.of(instance.data_dir, wal_dir)
             moves = planned(present, desired, os.path.join(instance.config_dir, PREVIOUS))
             data = dataclasses.replace(data, moves=moves)
@@ -210,7 +223,10 @@ def observe(
 def _observe_fence(
     instance: Instance, files: ObservedFiles, data: ObservedData, process: ObservedProcess | None, run: RunCommand
 ) -> ObservedFence | None:
-    """Make the check that the member's unit makes, and observe the watcher of a running member."""
+    """Run the same fencing check as the member's unit, and add the state of the watcher if the member is running.
+
+    Return ``None`` if the unit has no fencing, or if this process is not root.
+    """
     if os.geteuid() or not has_fencing(files.unit, instance.service):  # only root can read the data
         return None
     observed = _fence.check(
@@ -228,7 +244,7 @@ def _observe_fence(
 def _paths_to_verify(
     instance: Instance, files: ObservedFiles, version: str, release_path: str, wal_dir: str
 ) -> InstancePaths:
-    """Return the paths of the instance with the desired release. Without a desired version, the present one stays."""
+    """Return the instance's paths with the desired release, or with the current release if no version is desired."""
     if version:
         release = release_path or os.path.join(instance.release_dir, version)
     else:
@@ -238,7 +254,10 @@ def _paths_to_verify(
 
 
 def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
-    """Return some entries of other users in the parent of a separate WAL directory, which the unit makes writable."""
+    """Return the names of a few entries in the parent of a separate WAL directory that belong to other users.
+
+    The unit makes that parent writable for the server.
+    """
     parent, wal_name = os.path.split(os.path.normpath(wal_dir))
     if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
         return ()
@@ -253,7 +272,7 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
 
 
 def _read_backups(instance: Instance, wanted: BackupPlace, own_ids: t.Sequence[str]) -> _Backups:
-    """Read the backup directory, which may be on a network share that does not answer."""
+    """Read the backup directory in a child process, because it may be on a network share that hangs."""
     note = note_of(wanted.directory, wanted.cluster, instance.config_dir)
     try:
         return read_in_child(wanted.directory, lambda: _Backups(tuple(_kept_backups(wanted, own_ids)), stored(note)))
@@ -264,7 +283,10 @@ def _read_backups(instance: Instance, wanted: BackupPlace, own_ids: t.Sequence[s
 def _observe_backup(
     instance: Instance, run: RunCommand, wanted: BackupPlace, backups: _Backups
 ) -> ObservedBackup | None:
-    """The first of these backups, and the timer; ``None`` if there is neither."""
+    """Return the first of these backups, combined with the state of the backup timer and of the last upload.
+
+    Return ``None`` if there is no backup, no timer and no problem to report.
+    """
     schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
     kept, note, problem = backups
@@ -283,7 +305,10 @@ def _observe_backup(
 
 
 def _kept_backups(wanted: BackupPlace, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
-    """What there is of each cluster with the name, first that of the host's own one with these IDs, then the newest."""
+    """Return a summary of the backups of each cluster that has had the wanted name.
+
+    The host's own cluster, which has one of the ``own_ids``, comes first. The other clusters follow, newest first.
+    """
     return sorted(
         (_kept(cluster, wanted) for cluster in kept_clusters(wanted.directory, wanted.cluster)),
         key=lambda backup: (not set(own_ids).isdisjoint(backup.identity.ids), backup.time),
@@ -292,7 +317,10 @@ def _kept_backups(wanted: BackupPlace, own_ids: t.Sequence[str]) -> list[Observe
 
 
 def _kept(kept: Kept, wanted: BackupPlace) -> ObservedBackup:
-    """The newest snapshot of a cluster. Files are verified until one is whole."""
+    """Summarize the backups of one cluster: its newest snapshot, and the points in time that can be restored.
+
+    If verification is wanted, damaged snapshots are listed and skipped until an intact snapshot is found.
+    """
     all_chains, newest_first = kept.chains, list(kept.snapshots)
     damaged = []
     while wanted.verifies and newest_first and not is_whole(newest_first[0].path):
@@ -315,11 +343,11 @@ def _kept(kept: Kept, wanted: BackupPlace) -> ObservedBackup:
     )
 
 
-# --- files --------------------------------------------------------------------------------------------------------
+# --- Files and releases ---
 
 
 def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tuple[ObservedFiles, list[str]]:
-    """The instance's files, and a message for each one that could not be read."""
+    """Return the observed state of the instance's files, and an error message for each unreadable file."""
     files = files_of(instance, run)
     try:
         return dataclasses.replace(files.observed(), unit=service.unit()), []
@@ -340,7 +368,7 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
 
 
 def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> ObservedFiles:
-    """Add whether the host has a proxy. Another tool may have written a unit of the same name."""
+    """Return ``files`` with whether the instance has a proxy unit, and whether another tool has written that unit."""
     if instance.deployment == "procfile":
         return files
     unit = SystemdService(f"{instance.service}-proxy", run).unit()
@@ -357,10 +385,11 @@ def _observe_releases(
     version: str,
     release_path: str = "",
 ) -> tuple[ObservedRelease, ...]:
-    """All releases in ``release_dir``, in ``release_path``, and at the target of the release link.
+    """Return the releases in ``release_dir``, in ``release_path``, and at the target of the release link.
 
-    The version is taken from the directory's name. The program is only executed to check a release that may be started,
-    which is ``version`` or, if that is empty and no server is running, any.
+    The version of a release is normally the name of its directory. Its binary is asked instead if that name is not a
+    version, or if the release may be started next and is not already running. A release may be started if it has the
+    desired ``version``, or if no version is desired and no server is running.
     """
     running = process.executable if process is not None and not process.replaced else ""
     places = [os.path.join(instance.release_dir, name) for name in list_directory(instance.release_dir)]
@@ -381,6 +410,7 @@ def _observe_releases(
 
 
 def _has_etcd(path: str) -> bool:
+    """Return whether a directory contains an executable file named ``etcd``."""
     program = os.path.join(path, "etcd")
     return os.path.isfile(program) and os.access(program, os.X_OK)
 
@@ -388,9 +418,9 @@ def _has_etcd(path: str) -> bool:
 def _in_terms_of(
     releases: t.Sequence[ObservedRelease], process: ObservedProcess | None, linked: str | None = None
 ) -> ObservedProcess | None:
-    """Replace the resolved path of the executable by the one of its release, which may contain symbolic links.
+    """Return the process with its executable named by the path of its release, which may contain symbolic links.
 
-    If several releases are the same program, prefer the ``linked`` one, then the one without symbolic links.
+    If several releases resolve to the same binary, prefer the ``linked`` release, then a path without symbolic links.
     """
     if process is None or not process.executable:
         return process
@@ -401,7 +431,7 @@ def _in_terms_of(
 
 
 def _images_of(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
-    """The images of the instance's repository."""
+    """Return the engine's images from the instance's repository, each with only its names in that repository."""
     try:
         repository = ImageName.parse(instance.release_dir).repository
     except ValueError:
@@ -415,6 +445,7 @@ def _images_of(instance: Instance, engine: _containers.Engine) -> tuple[_contain
 
 
 def _releases_of(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease, ...]:
+    """Return one release for each name of these images, sorted by name."""
     named = ((name, ImageName.parse(name).version) for image in images for name in image.names)
     return tuple(ObservedRelease(path=name, version=version) for name, version in sorted(named))
 
@@ -422,7 +453,10 @@ def _releases_of(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease
 def _in_terms_of_images(
     images: t.Sequence[_containers.Image], process: ObservedProcess | None, written: str | None
 ) -> ObservedProcess | None:
-    """Replace the image ID in the executable by a name of the image, preferably the one by which it was started."""
+    """Return the process with the image ID in its executable replaced by a name of that image.
+
+    The name in ``written``, the release in ``container.env`` that the server was started with, is preferred.
+    """
     if process is None or not process.executable:
         return process
     running = process.release
@@ -430,12 +464,13 @@ def _in_terms_of_images(
     started = release_name(written) or ""
     image_names = {name for image in images for name in image.names}
     if written is not None and running in written.split(" ") and started not in image_names:
-        names.append(started)  # of another repository
+        names.append(started)  # the image is from another repository
     names.sort(key=lambda name: name != started)
     return dataclasses.replace(process, executable=f"{names[0]}/etcd") if names else process
 
 
 def _observe_directories(instance: Instance, data: ObservedData) -> tuple[ObservedPath, ...]:
+    """Return the owner and mode of each of the instance's directories that exists."""
     places = [instance.config_dir, data.path, instance.release_dir]
     if not data.wal_path.startswith(data.path + os.sep):
         places.append(data.wal_path)
@@ -455,17 +490,17 @@ def _observe_directories(instance: Instance, data: ObservedData) -> tuple[Observ
 
 
 def _owner_of_files(instance: Instance) -> Reader | None:
-    """The user that reads the instance's files; ``None`` if it does not exist yet."""
+    """Return the user that the server runs as and reads its files as, or ``None`` if that user does not exist yet."""
     if instance.deployment == "procfile":
         return Reader(os.geteuid(), frozenset({os.getegid(), *os.getgroups()}))
     return Reader.named(instance.owner)
 
 
-# --- data ---------------------------------------------------------------------------------------------------------
+# --- Data ---
 
 
 def _upgrades(running: Version | None, desired: Version | None) -> bool:
-    """Whether the minor version may be upgraded."""
+    """Return whether ``desired`` is set and may be a minor upgrade: ``running`` is an older minor or unknown."""
     return desired is not None and (running is None or running[:2] < desired[:2])
 
 
@@ -480,13 +515,18 @@ def _observe_data(
     finds_prepared: bool = False,
     desired: Places | None = None,
 ) -> ObservedData:
-    """Observe the data in the directory from the process, ``etcd.env``, an unmanaged unit, or else the options.
+    """Return the observed state of the member's data, in the directories that ``places_of_data`` finds.
 
-    A person may have moved it to the ``desired`` directories. If that is not certain, it has a move with a problem.
+    If a person has moved the data to the ``desired`` directories, it is observed there. If that data may be outdated,
+    the result has a move with a ``problem`` instead.
+
+    :param v2_requests: search the WAL for v2 requests.
+    :param reads_log: read the index of the last WAL entry.
+    :param finds_prepared: without data in the data directory, observe the staging directory of a restore.
     """
     path, wal = places_of_data(instance, service, files.environment, process)
     if process is None and files.environment is None and files.previous:
-        # Until an adoption is over that moves the data, the former directories have all of it.
+        # Until an adoption that moves the data has finished, the original directories contain all of the data.
         path, wal = interrupted_origin(Files(instance.config_dir)) or (path, wal)
     found = None
     if desired is not None and files.environment is not None:
@@ -497,7 +537,7 @@ def _observe_data(
     if found is not None and found.doubt and not data.initialised:
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))
     if finds_prepared and not data.initialised:
-        # A restore may have been interrupted between moving the former data aside and moving the new data in.
+        # A restore may have been interrupted between moving the previous data aside and moving the new data in.
         prepared = _datadir.observe(_datadir.beside(path), last_index=True)
         return prepared if prepared.initialised else data
     return data
@@ -506,7 +546,10 @@ def _observe_data(
 def _with_logged_causes(
     service: Service, state: ObservedService, data: ObservedData
 ) -> tuple[ObservedService, ObservedData]:
-    """Add why a server is not healthy, from its log since the WAL directory changed, as it does at every start."""
+    """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
+
+    Only the lines since the last change of the WAL directory are read. That directory changes at every start.
+    """
     changed = changed_at(data.wal_path)
     log = service.log(since=changed - _LOG_MARGIN, lines=_LOG_LINES) if changed else ()
     return (
@@ -515,12 +558,13 @@ def _with_logged_causes(
     )
 
 
-# --- the server itself --------------------------------------------------------------------------------------------
+# --- The running server ---
 
 
 def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client]) -> ObservedEndpoint | None:
+    """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown."""
     endpoint = local_url(process.environment) if process.environment or process.executable else ""
-    if not endpoint:  # its settings are unreadable, or it has none
+    if not endpoint:  # the settings are unreadable, or contain no client URL
         return None
     try:
         client = connect(endpoint)
@@ -531,13 +575,17 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
 
 
 def _variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:
+    """Return the TLS ``files`` whose setting names start with ``prefix``, keyed by environment variable name."""
     return {variable_of(name): path for name, path in files.items() if name.startswith(prefix)}
 
 
 def _untrusted_peers(
     process: ObservedProcess, local: ObservedEndpoint, files: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> dict[str, str]:
-    """Check the peers' certificates with the files that a restart would load, if these differ."""
+    """Return why TLS connections to peers would fail after a restart, by member name.
+
+    The peers are only contacted if the restart would load different TLS files than the running server has loaded.
+    """
     environment = {**process.environment, **_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)
     if not (renamed or process.outdated) or not local.members or local.status is None:

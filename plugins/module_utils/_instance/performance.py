@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How well a running server performs, measured without any load on it."""
+"""Measure the performance of a running server and test its peer connections, without putting load on it."""
 
 from __future__ import annotations
 
@@ -26,21 +26,24 @@ from .._machine.progress import processor_times
 from .._machine.waiting import in_parallel
 from .tls.peer_connection import peer_connection
 
-# --- The memory that a process may still use ---
+# --- Memory usage ---
 
 _MACHINE = re.compile(r"^Mem(Total|Available): +(\d+) kB$", re.MULTILINE)
 _ZFS_CACHE = re.compile(r"^(size|c_min) +\d+ +(\d+)$", re.MULTILINE)
 
 
 class Usage(t.NamedTuple):
-    """Bytes in use, without what the kernel can free at once."""
+    """Memory usage and its limit, in bytes. ``used`` excludes caches that the kernel can free immediately."""
 
     used: int
     limit: int
 
 
 class _Hierarchy(t.NamedTuple):
-    """Where a version of control groups has its figures."""
+    """The location of the memory statistics in one version of cgroups.
+
+    ``limits`` and ``usage`` are file names. ``cache`` is a pattern for the reclaimable entries in ``memory.stat``.
+    """
 
     root: str
     limits: tuple[str, ...]
@@ -48,11 +51,11 @@ class _Hierarchy(t.NamedTuple):
     cache: str
 
 
-# By the controllers in /proc/PID/cgroup: version 2, and version 1.
+# The hierarchies of cgroup v2 and v1, by the controller field in /proc/PID/cgroup.
 _HIERARCHIES = {
     "": _Hierarchy(
         "sys/fs/cgroup",
-        ("memory.max", "memory.high"),  # above the second, the kernel slows the processes down
+        ("memory.max", "memory.high"),  # above memory.high, the kernel throttles the processes
         "memory.current",
         "(?:(?:in)?active_file|slab_reclaimable)",
     ),
@@ -63,23 +66,25 @@ _HIERARCHIES = {
 
 
 def memory_usage(pid: int, root: str = "/") -> Usage:
-    """The usage of the machine, or of a control group of the process that is closer to its limit."""
+    """Return the memory usage of the machine or of one of a process's cgroups, whichever is closest to its limit."""
     return max([_machine(root), *_groups(pid, root)], key=lambda usage: usage.used / max(usage.limit, 1))
 
 
 def _machine(root: str) -> Usage:
+    """Return the memory usage of the whole machine."""
     sizes = {name: 1024 * int(size) for name, size in _MACHINE.findall(_read(root, "proc/meminfo"))}
     total = sizes.get("Total", 0)
     return Usage(total - sizes.get("Available", total) - _zfs_cache(root), total)
 
 
 def _zfs_cache(root: str) -> int:
-    """What ZFS gives back when programs need it. The kernel does not count it as available."""
+    """Return the bytes that the ZFS cache releases on demand, which the kernel does not count as available."""
     sizes = {name: int(size) for name, size in _ZFS_CACHE.findall(_read(root, "proc/spl/kstat/zfs/arcstats"))}
     return max(sizes.get("size", 0) - sizes.get("c_min", 0), 0)
 
 
 def _groups(pid: int, root: str) -> t.Iterator[Usage]:
+    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit."""
     for line in _read(root, f"proc/{pid}/cgroup").splitlines():
         _number, controllers, group = line.split(":", 2)
         hierarchy = _HIERARCHIES.get(controllers)
@@ -91,7 +96,10 @@ def _groups(pid: int, root: str) -> t.Iterator[Usage]:
 
 
 def _group(directory: str, hierarchy: _Hierarchy) -> Usage | None:
-    """The usage of a control group; ``None`` if it has no limit. etcd maps its database, which may fill the cache."""
+    """Return the memory usage of a cgroup, or ``None`` if it has no limit.
+
+    The page cache is not counted, because etcd's memory-mapped database may fill it.
+    """
     limits = [int(limit) for name in hierarchy.limits for limit in _read(directory, name).split() if limit.isdigit()]
     usage = _read(directory, hierarchy.usage)
     cached = re.findall(rf"^{hierarchy.cache} (\d+)$", _read(directory, "memory.stat"), re.MULTILINE)
@@ -104,7 +112,7 @@ def _read(directory: str, name: str) -> str:
     return read_text(os.path.join(directory, name))
 
 
-# --- Connect to a server's peers as it does: are certificates accepted, and how long does it take? ---
+# --- Connections to a server's peers: certificate checks and latency ---
 
 TIMEOUT = 1.5
 _PROBE = "/raft/probing"
@@ -114,12 +122,12 @@ _REQUESTS = 3
 def untrusted(
     peers: t.Iterable[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> dict[str, str]:
-    """The reasons why a server with this environment could not connect to its peers, by the names of the members.
+    """Return why a server with this environment could not establish TLS connections to its peers, by member name.
 
-    Ignores members that do not answer. Returns nothing if the server has no TLS between peers, or has its files only in
-    its container.
+    Members that accept the connection or do not answer are left out. The result is empty if the server uses no peer
+    TLS, or if its TLS files exist only in its container.
 
-    :param on_host: converts a path of the server to one on this host.
+    :param on_host: converts a path of the server to a path on this host.
     """
     urls = {url: peer.label for peer in peers for url in peer.peer_urls if url.startswith("https:")}
     connection = _connection(environment, on_host)
@@ -130,6 +138,7 @@ def untrusted(
 
 
 def _refusal(url: str, connection: Connection) -> str:
+    """Connect to a peer URL, and return the message of a certificate or authentication error, or an empty string."""
     try:
         with contextlib.closing(connect(url, connection, transport="gateway")) as client:
             client.versions()
@@ -141,7 +150,7 @@ def _refusal(url: str, connection: Connection) -> str:
 
 
 def _connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
-    """The server's TLS files for peers; ``None`` if they are not all on this host."""
+    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
     connection = peer_connection(environment, on_host)
     paths = (connection.ca_path, connection.client_cert, connection.client_key)
     if not all(path and os.path.exists(path) for path in paths):
@@ -152,20 +161,24 @@ def _connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str
 def probe(
     peers: t.Sequence[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> tuple[ObservedPeer, ...]:
-    """Time requests to the page that etcd itself uses to watch its peers. Ignores members that do not answer."""
+    """Measure the round-trip time and clock offset of each peer, through the path that etcd itself probes.
+
+    Members that do not answer are left out.
+    """
     secure = _connection(environment, on_host)
     answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)
     return tuple(answer for answer in answers if answer is not None)
 
 
 def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
+    """Return the result of the median of several probe requests to a peer, or ``None`` if it cannot be reached."""
     url = next(iter(peer.peer_urls), "")
     connection = secure if url.startswith("https:") else Connection(timeout=TIMEOUT)
     if connection is None:
         return None
     try:
         with contextlib.closing(GatewayTransport(url, connection)) as transport:
-            transport.get(_PROBE)  # connects
+            transport.get(_PROBE)  # the first request opens the connection, and is not timed
             answers = sorted(_time_request(transport) for _number in range(_REQUESTS))
     except (ClientError, InvalidInput):
         return None
@@ -174,7 +187,7 @@ def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
 
 
 def _time_request(transport: GatewayTransport) -> tuple[float, float]:
-    """The seconds that a request takes, and how far the clock of the server is ahead."""
+    """Send a probe request. Return its round-trip time, and how far the peer's clock is ahead, both in seconds."""
     sent, began = time.time(), time.monotonic()
     text = transport.get(_PROBE)[1]
     round_trip = time.monotonic() - began
@@ -182,9 +195,9 @@ def _time_request(transport: GatewayTransport) -> tuple[float, float]:
     return round_trip, (time_of(text, "Now") or middle) - middle
 
 
-# --- Measure how well a running server performs, without any load on it ---
+# --- Metrics ---
 
-WINDOW = 2.0  # seconds
+WINDOW = 2.0  # the time between the two readings of the metrics
 
 _SERIES = re.compile(
     r"^((?:etcd_disk_(?:wal_fsync|backend_commit)_duration_seconds_bucket"
@@ -205,11 +218,12 @@ def measure(
     service: Service,
     on_host: t.Callable[[str], str],
 ) -> ObservedPerformance | None:
-    """Read a server's metrics twice, and probe its peers in between. ``None`` if it does not serve any.
+    """Read a server's metrics twice, probe its peers in between, and return the results with its CPU and memory usage.
 
-    Histograms and counters are totals since the server started, so only their difference is about now.
+    Histograms and counters are totals since the server started, so only their difference describes the current state.
+    Return ``None`` if the server is not running, serves no metrics, or restarts during the measurement.
 
-    :param on_host: converts a path of the server to one on this host.
+    :param on_host: converts a path of the server to a path on this host.
     """
     process, local = observed.process, observed.local
     if process is None or local is None:
@@ -242,13 +256,18 @@ def measure(
 
 
 def _metrics(client: Client) -> Metrics:
+    """Fetch the metric series that the findings need, and return them with the current time."""
     text = client.metrics()
     return Metrics(time.time(), {series: float(value) for series, value in _SERIES.findall(text)})
 
 
 def _leader_changes(metrics: Metrics, service: Service) -> int:
-    """How often the leader has changed in the last hour. The log is only read if there were enough changes ever."""
-    ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first is no change
+    """Return how often the leader has changed in the last hour, or a total that is too small to be a finding.
+
+    The server's log is only searched if the total since the start is above that threshold and the server has been
+    running for more than an hour.
+    """
+    ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
     if ever <= LEADER_CHANGES or metrics.time - metrics.series[_STARTED] <= _HOUR:
         return max(ever, 0)
     lines = service.log(since=metrics.time - _HOUR, lines=_LOG_LINES)

@@ -39,14 +39,18 @@ Result = t.Dict[str, t.Any]
 
 
 class _Exchange:
-    """The state of one module call. ``parsed`` has settings by file digest, and is ``None`` without a controller."""
+    """The state of the exchange during one module call.
+
+    ``parsed`` maps the digest of a file to the settings that the controller has parsed. It is ``None`` if no action
+    plugin takes part in the exchange. ``unparsed`` collects the base64-encoded files to send to the controller.
+    """
 
     def __init__(self) -> None:
         self.parsed: dict[str, dict[str, str]] | None = None
         self.unparsed: list[str] = []
 
 
-# Process-wide, because it stands in for an installed library: any code that observes a process may need it.
+# This state is global because it replaces an installed library: any code that observes a process may need it.
 _EXCHANGE = _Exchange()
 
 
@@ -70,7 +74,10 @@ def read_settings(content: bytes, path: str) -> dict[str, str]:
 
 
 def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.Any], Result]:
-    """Wrap a module's function, so that it uses the controller's settings and asks for missing settings."""
+    """Wrap a module's main function so that it uses the settings that the controller has parsed.
+
+    If the function fails, the wrapper adds the files that still need parsing to the details of the error.
+    """
 
     def wrapped(module: t.Any) -> Result:
         option = module.params.get(OPTION)
@@ -88,9 +95,10 @@ def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.An
 
 
 def parse_requested(request: t.Any) -> dict[str, dict[str, str]]:
-    """Parse the files in a host's answer, on the controller. Return their settings by digest, with secrets hidden.
+    """Parse the base64-encoded files that a host has returned. This function runs on the controller.
 
-    Malformed parts of the request are ignored.
+    Return the settings of each file by its SHA-256 digest, with secrets redacted. Malformed parts of the request are
+    ignored.
     """
     parsed = {}
     for encoded in request[:MAX_FILES] if isinstance(request, list) else ():

@@ -22,7 +22,10 @@ _SHORTEST, _LONGEST = 0.5, 3.0  # seconds
 
 
 class WriteTimes(t.NamedTuple):
-    """How many ``writes`` were stored in ``directory``. 99 % of them took at most ``percentile`` seconds."""
+    """The result of a disk measurement in ``directory``.
+
+    ``writes`` is the number of synced writes, and ``percentile`` is the 99th percentile of their sync time in seconds.
+    """
 
     directory: str
     writes: int
@@ -30,9 +33,9 @@ class WriteTimes(t.NamedTuple):
 
 
 def time_writes(path: str) -> WriteTimes | None:
-    """Store writes one after the other where ``path`` is or will be; ``None`` if that is not possible.
+    """Measure the fdatasync latency of small sequential writes in ``path``, or in its nearest existing parent.
 
-    The file has no name, so that nothing is left if the process is killed.
+    Return ``None`` if the test file cannot be written. The file has no name, so a killed process leaves nothing behind.
     """
     directory = existing_directory(path)
     times: list[float] = []
@@ -51,7 +54,11 @@ def time_writes(path: str) -> WriteTimes | None:
 
 
 def _suffices(times: t.Sequence[float], seconds: float) -> bool:
-    """Whether these are enough writes to know if 1 % of them are slow: their number is not one that is likely then."""
+    """Return whether the measurement can stop after these sync ``times`` and ``seconds`` of total duration.
+
+    It stops at the size or time limit. Once it has the minimum number of writes and the minimum duration, it also stops
+    if the share of slow writes is clearly above or below 1 %.
+    """
     if len(times) * len(_WRITE) >= _SIZE or seconds >= _LONGEST:
         return True
     if len(times) < _FEWEST or seconds < _SHORTEST:

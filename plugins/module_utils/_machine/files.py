@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Atomic writes, and locks between processes of this machine."""
+"""Read, write, remove and lock local files. Writes are atomic and survive a crash of the machine."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ _REMEDIES = {
 def require_regular(descriptor: int, path: str) -> None:
     """Verify that an open file is a regular file.
 
-    :raises OSError: it is a directory, a named pipe or a device, for example.
+    :raises OSError: the file is a directory, a named pipe or a device, for example.
     """
     mode = os.fstat(descriptor).st_mode
     if stat.S_ISDIR(mode):
@@ -48,7 +48,7 @@ def require_regular(descriptor: int, path: str) -> None:
 
 
 def _open_regular(path: str, flags: int) -> int:
-    """Open a regular file. A named pipe or a device in its place could keep the reader waiting forever."""
+    """Open a regular file and return its descriptor. Reject named pipes and devices, which could block forever."""
     descriptor = os.open(path, flags | os.O_NONBLOCK | os.O_NOCTTY)
     try:
         require_regular(descriptor, path)
@@ -59,7 +59,7 @@ def _open_regular(path: str, flags: int) -> int:
 
 
 def read_text(path: str) -> str:
-    """The content of a file; empty if it is missing or unreadable."""
+    """Return the content of a regular file, or an empty string if the file is missing or unreadable."""
     try:
         with open(path, encoding="utf-8", errors="replace", opener=_open_regular) as stream:
             return stream.read()
@@ -68,16 +68,16 @@ def read_text(path: str) -> str:
 
 
 def read_bytes(path: str) -> bytes:
-    """The content of a file.
+    """Return the content of a regular file.
 
-    :raises OSError: it cannot be read.
+    :raises OSError: the file cannot be read, or is not a regular file.
     """
     with open(path, "rb", opener=_open_regular) as stream:
         return stream.read()
 
 
 def list_directory(directory: str) -> list[str]:
-    """The names in a directory, sorted; none if it cannot be read."""
+    """Return the sorted names in a directory, or an empty list if the directory cannot be read for any reason."""
     try:
         return sorted(os.listdir(directory))
     except OSError:
@@ -85,9 +85,9 @@ def list_directory(directory: str) -> list[str]:
 
 
 def names_in(directory: str) -> list[str]:
-    """The names in a directory, sorted; none if it does not exist.
+    """Return the sorted names in a directory, or an empty list if the directory does not exist.
 
-    :raises OSError: it cannot be read.
+    :raises OSError: the directory exists but cannot be read.
     """
     try:
         return sorted(os.listdir(directory))
@@ -96,14 +96,17 @@ def names_in(directory: str) -> list[str]:
 
 
 def existing_directory(path: str) -> str:
-    """The directory, or the nearest one above it that exists."""
+    """Return ``path`` if it is a directory, or else its nearest ancestor that is a directory."""
     while not os.path.isdir(path) and path != os.path.dirname(path):
         path = os.path.dirname(path)
     return path
 
 
 def written_at(path: str, *, follow: bool = True) -> float:
-    """When a file was last written (epoch), 0 if it does not exist. ``follow`` symbolic links."""
+    """Return the modification time (mtime) of a file in seconds since the epoch, or 0 if it cannot be read.
+
+    :param follow: whether to follow a symbolic link.
+    """
     try:
         return os.stat(path, follow_symlinks=follow).st_mtime
     except OSError:
@@ -111,7 +114,10 @@ def written_at(path: str, *, follow: bool = True) -> float:
 
 
 def changed_at(path: str) -> float:
-    """When a file itself was last changed or replaced (epoch), which nobody can set; 0 if it does not exist."""
+    """Return the inode change time (ctime) of a file in seconds since the epoch, or 0 if it cannot be read.
+
+    Unlike the modification time, the ctime cannot be set to an arbitrary value.
+    """
     try:
         return os.stat(path).st_ctime
     except OSError:
@@ -119,11 +125,10 @@ def changed_at(path: str) -> float:
 
 
 def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
-    """Replace a file atomically, also with respect to a crash of the machine.
+    """Create or replace a file atomically, and sync it so that the change survives a crash of the machine.
 
-    ``errors`` is the handler for text that is not valid UTF-8, such as ``surrogateescape``.
-
-    :raises OSError: the file could not be written; the old one is unchanged.
+    :param errors: the error handler for encoding a string as UTF-8, such as ``surrogateescape``.
+    :raises OSError: the file could not be written. The previous file is unchanged.
     """
     directory, name = os.path.split(path)
     descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
@@ -138,20 +143,24 @@ def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "st
 
 
 def unlinked(path: str, flags: int) -> int:
-    """An ``opener`` for directories of other users, who must not lead root elsewhere by a link, or keep it waiting."""
+    """Open a file without following a symbolic link and without blocking, as an ``opener`` for ``open``.
+
+    Use this opener in directories of other users, who could otherwise redirect root with a link or block it with a
+    named pipe. A new file has the mode 0600.
+    """
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
 
 
 def remove_file(path: str) -> None:
-    """Remove a file, unless there is none, as after a killed run or another process."""
+    """Remove a file if it exists."""
     with contextlib.suppress(FileNotFoundError):
         os.unlink(path)
 
 
 def remove_whole(path: str) -> None:
-    """Remove a file or link, or a directory with its content.
+    """Remove a file, a symbolic link, or a directory with its content. A missing path is not an error.
 
-    :raises OSError: it cannot be removed.
+    :raises OSError: the path cannot be removed.
     """
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path)
@@ -160,14 +169,16 @@ def remove_whole(path: str) -> None:
 
 
 def move_whole(path: str, target: str) -> None:
-    """Put a finished file in its place, atomically also with respect to a crash of the machine."""
+    """Rename a complete file to ``target``, and sync the file and the target's directory to survive a crash."""
     sync(path)
     os.replace(path, target)
     sync(os.path.dirname(target))
 
 
 def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
-    """Replace a file like ``write_whole``, or overwrite it in place if a container engine has mounted it.
+    """Replace a file like ``write_whole``, or overwrite it in place if the file is a mount point.
+
+    Container engines bind-mount single files, which cannot be replaced by a rename.
 
     :raises OSError: the file could not be written.
     """
@@ -180,7 +191,10 @@ def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") ->
 
 
 def write_over(path: str, data: bytes) -> None:
-    """Overwrite a file in place. It is never empty: a killed run leaves at most trailing blank lines."""
+    """Overwrite an existing file in place, without emptying it first.
+
+    A killed run leaves at most some trailing blank lines.
+    """
     with open(path, "r+b") as stream:
         stream.write(data.ljust(os.fstat(stream.fileno()).st_size, b"\n"))
         stream.flush()
@@ -188,7 +202,7 @@ def write_over(path: str, data: bytes) -> None:
 
 
 def sync(path: str) -> None:
-    """Sync a file, or a directory, so that renames and removals in it survive a crash."""
+    """Flush a file or directory to disk. For a directory, this makes renames and removals survive a crash."""
     descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_NOCTTY)
     try:
         os.fsync(descriptor)
@@ -201,11 +215,12 @@ def sync(path: str) -> None:
 
 @contextlib.contextmanager
 def held(path: str, *, limit: float | None = None) -> t.Iterator[None]:
-    """Lock a directory, or a file that is created if necessary. The lock ends with the process.
+    """Hold an exclusive ``flock`` on a directory or file during a ``with`` block. A missing file is created.
 
-    Waits up to ``limit`` seconds, or forever. The file is never removed, as another process may be waiting for it.
+    Wait for the lock up to ``limit`` seconds, or forever if ``limit`` is ``None``. The kernel releases the lock if the
+    process exits. The file is never removed, because another process may be waiting for it.
 
-    :raises BlockingIOError: another process still holds the lock.
+    :raises BlockingIOError: another process still holds the lock after ``limit`` seconds.
     :raises OSError: the path cannot be opened.
     """
     flags = os.O_RDONLY if os.path.isdir(path) else os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW
@@ -222,10 +237,9 @@ def held(path: str, *, limit: float | None = None) -> t.Iterator[None]:
 
 @contextlib.contextmanager
 def changing(path: str, done: str, kind: type[QuorumError] = Refused) -> t.Iterator[None]:
-    """Report errors of the operating system.
+    """Convert an ``OSError`` or ``UnicodeError`` in a ``with`` block to an error of type ``kind`` with a remedy.
 
-    :param done: what failed, such as ``written``.
-    :raises QuorumError: one of this ``kind``.
+    :param done: the past participle for the message "``path`` cannot be ...", such as ``written``.
     """
     try:
         yield
@@ -239,9 +253,10 @@ def changing(path: str, done: str, kind: type[QuorumError] = Refused) -> t.Itera
 def verify_free(
     directory: str, needed: int, purpose: str, kind: type[QuorumError] = Refused, remedy: str = "Free space there."
 ) -> int:
-    """How many bytes are free on the disk of a directory.
+    """Verify that the file system of a directory has ``needed`` bytes free, and return the number of free bytes.
 
-    :raises QuorumError: one of this ``kind``: there are fewer than the ``purpose`` needs.
+    :param purpose: what needs the space, for the error message.
+    :raises QuorumError: there is too little free space. The error has the type ``kind``.
     """
     free = shutil.disk_usage(directory).free
     if free < needed:
@@ -251,7 +266,7 @@ def verify_free(
 
 
 def no_space(path: str, target: str) -> DataError:
-    """The error for a file that does not fit into the directory that Ansible made on the host for ``target``."""
+    """Build the error for a file that does not fit on the host at ``target``, in Ansible's temporary directory."""
     return DataError(
         f"{path} cannot be copied to {os.path.dirname(target.rstrip('/'))}: No space left on device.",
         remedy="Free space there, or set ansible_remote_tmp to a directory on a larger disk.",

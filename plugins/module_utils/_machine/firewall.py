@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which ports the firewall of this machine does not open, if ufw or firewalld manages it."""
+"""Find the ports that this machine's firewall blocks, if ufw or firewalld manages the firewall.
+
+This module reads the configuration files of ufw, firewalld and NetworkManager, because their commands take longer than
+all the rest of a host's observation.
+"""
 
 from __future__ import annotations
 
@@ -17,12 +21,9 @@ from .._core.model import ObservedFirewall, ObservedZone
 from .files import read_text
 from .system import usable_addresses
 
-# --- The zones of firewalld, and those of this machine's addresses ---
-#
-# Reads the configuration of firewalld and NetworkManager, as ``firewall-cmd`` takes longer than the whole
-# observation.
+# --- firewalld zones ---
 
-# NetworkManager assigns zones, too: firewall-cmd stores them there for its interfaces.
+# NetworkManager also assigns zones: firewall-cmd stores the zone of an interface in its connection profile.
 _CONNECTIONS = (
     ("etc/sysconfig/network-scripts/ifcfg-*", "DEVICE", "ZONE"),
     ("etc/NetworkManager/system-connections/*.nmconnection", "interface-name", "zone"),
@@ -31,7 +32,7 @@ _CONNECTIONS = (
 
 
 def default_zone(root: str) -> str:
-    """The zone of interfaces without an assigned one."""
+    """Return the name of firewalld's default zone, which applies to interfaces without an assigned zone."""
     match = re.search(
         r"^DefaultZone=(\S+)", read_text(os.path.join(root, "etc/firewalld/firewalld.conf")), re.MULTILINE
     )
@@ -39,15 +40,16 @@ def default_zone(root: str) -> str:
 
 
 def definition(zone: str, root: str) -> str:
-    """The XML of a zone."""
+    """Return the XML definition of a firewalld zone, or an empty string if the zone is not defined."""
     paths = (os.path.join(root, path, f"firewalld/zones/{zone}.xml") for path in ("etc", "usr/lib"))
     return next(filter(None, map(read_text, paths)), "")
 
 
 def assigned_addresses(root: str) -> dict[str, list[str]]:
-    """The addresses of this machine by zone, without those in the default zone.
+    """Return this machine's addresses by firewalld zone. Addresses in the default zone are left out.
 
-    A zone for a network that an address is in counts, since other members are probably in that network, too.
+    If a zone has a source network that contains an address, the address counts as part of that zone, because the other
+    members are probably in the same network.
     """
     sources, interfaces = _assignments(root)
     addresses_by_zone: dict[str, list[str]] = {}
@@ -64,7 +66,7 @@ _Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 
 
 def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
-    """The zones that are assigned to networks and to interfaces."""
+    """Return two mappings to firewalld zone names: by source network, and by interface name."""
     sources: dict[_Network, str] = {}
     interfaces: dict[str, str] = {}
     for path in sorted(glob.glob(os.path.join(root, "etc/firewalld/zones/*.xml"))):
@@ -82,7 +84,10 @@ def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
 
 
 def _interface_of(address: str, root: str) -> str:
-    """The interface with this address, for IPv4 by the route to its network; empty if it is not found."""
+    """Return the name of the interface that has this address, or an empty string if no interface is found.
+
+    For IPv4, this is the interface of the most specific direct route to the address.
+    """
     ip = ipaddress.ip_address(address)
     if ip.version == 6:
         lines = read_text(os.path.join(root, "proc/net/if_inet6")).splitlines()
@@ -96,22 +101,20 @@ def _interface_of(address: str, root: str) -> str:
     return max(routes, default=(0, ""))[1]
 
 
-# --- Which ports the firewall of this machine does not open, if ufw or firewalld manages it ---
-#
-# Reads their configuration, since their commands take longer than the whole observation.
+# --- Blocked ports ---
 
 _SERVICES = {"etcd-client": "2379", "etcd-server": "2380", "dns": "53"}
 _EVERY = range(1 << 16)
-# systemd keeps this link while the service is active
+# systemd keeps this link while the service is active.
 _FIREWALLD = "run/systemd/units/invocation:firewalld.service"
 # ufw keeps each rule in a comment: ### tuple ### allow tcp 2379,2380 0.0.0.0/0 any 0.0.0.0/0 in
 _UFW_RULE = re.compile(r"^### tuple ### (?:allow|limit)\S* (?:tcp|any) (\S+) .* in(?:_|$| comment=)", re.MULTILINE)
 
 
 def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | None:
-    """The active firewall, with those of the TCP ``ports`` that it does not open; ``None`` if there is none.
+    """Return the active firewall and which of the TCP ``ports`` it blocks, or ``None`` if no firewall is active.
 
-    A port counts as open if any rule allows it, even for some addresses only.
+    A port counts as open if any rule allows it, even if only for some addresses.
     """
 
     def read(path: str) -> str:
@@ -141,7 +144,7 @@ def _opened_by_ufw(rules: str) -> list[range]:
 
 
 def _opened_by_firewalld(zone: str) -> list[range]:
-    """What a zone opens: ``<port port="2379-2380" protocol="tcp"/>``, or a service."""
+    """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything."""
     elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
     if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
         return [_EVERY]
@@ -155,7 +158,10 @@ def _opened_by_firewalld(zone: str) -> list[range]:
 
 
 def _range(text: str) -> range:
-    """``2379``, ``2379:2380``, ``2379-2380`` or ``any``."""
+    """Parse ``2379``, ``2379:2380``, ``2379-2380`` or ``any`` into a port range.
+
+    The range is empty without a number.
+    """
     numbers = [int(number) for number in re.findall(r"\d+", text)]
     if text == "any":
         return _EVERY

@@ -24,9 +24,11 @@ LOCK_DIRECTORY = "/run/quorum.etcd-locks"
 
 @contextlib.contextmanager
 def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[None]:
-    """Lock an existing directory, waiting up to ``limit`` seconds or forever. The lock ends with the process.
+    """Lock an existing directory against other runs during a ``with`` block.
 
-    A process without root privileges has no private place that all of its runs agree on, and locks the directory.
+    Wait up to ``limit`` seconds, or forever if ``limit`` is ``None``. The kernel releases the lock if the process
+    exits. Without root privileges, there is no private location that all runs agree on, so only the directory itself is
+    locked.
 
     :raises BlockingIOError: another run still holds the lock.
     :raises OSError: the lock cannot be taken.
@@ -53,7 +55,8 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
         try:
             yield
         finally:
-            fcntl.flock(descriptor, fcntl.LOCK_UN)  # before the private lock, so that the next run gets both
+            # Unlock this before the private lock file, so that the next run can take both locks.
+            fcntl.flock(descriptor, fcntl.LOCK_UN)
 
 
 def _try_lock(descriptor: int) -> bool:

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where containers have the files of this host, and mounts that are configured and missing.
+"""Map paths in containers to paths on this host, and find file systems that are configured but not mounted.
 
-Read from the kernel's tables of mounts, so that it works with any container engine.
+This module reads the kernel's mount tables, so it works with any container engine.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _OCTAL = re.compile(r"\\([0-7]{3})")
 
 
 class Mount(t.NamedTuple):
-    """A mounted file system: the directory ``root`` of ``device`` is at ``path``."""
+    """A mount table entry: the directory ``root`` of the file system on ``device`` is mounted at ``path``."""
 
     device: str
     root: str
@@ -28,9 +28,12 @@ class Mount(t.NamedTuple):
 
 
 def host_path(pid: int, path: str) -> str:
-    """The path on this host of a file that a process knows as ``path``; empty if only its container has the file."""
+    """Return the path on this host of the file that a containerized process sees as ``path``.
+
+    Return an empty string if the file is not on a volume or bind mount that is visible from this host.
+    """
     inner, outer = mounts(read_text(f"/proc/{pid}/mountinfo")), mounts(read_text("/proc/self/mountinfo"))
-    # An engine may have mounted a directory of the host as its volume, as long as the container runs.
+    # Try volume paths last: an engine may mount a host directory there only while the container runs.
     for candidate in sorted(candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(volume_of(found))):
         try:
             if os.path.samefile(candidate, f"/proc/{pid}/root{path}"):
@@ -41,15 +44,16 @@ def host_path(pid: int, path: str) -> str:
 
 
 def mounts(mountinfo: str) -> tuple[Mount, ...]:
-    """The mounts in a text of the kernel, the last ones first: they hide others at the same path."""
+    """Parse the content of ``/proc/PID/mountinfo``. Later mounts come first, because they hide earlier mounts."""
     rows = [line.split(" ") for line in mountinfo.splitlines()]
     return tuple(Mount(row[2], plain(row[3]), plain(row[4])) for row in reversed(rows) if len(row) > 4)
 
 
 def candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[Mount]) -> t.Iterator[str]:
-    """Where a host with the mounts ``outer`` may have a file that a container with the mounts ``inner`` has at a path.
+    """Yield the paths at which a host may have the file that a container sees as ``path``.
 
-    What is mounted at the root of a container ends with it.
+    ``inner`` is the mount table of the container, and ``outer`` is the mount table of the host. Nothing is yielded for
+    a file on the container's root file system, which disappears with the container.
     """
     mount = max(
         (mount for mount in inner if is_below(path, mount.path)), key=lambda mount: len(mount.path), default=None
@@ -63,18 +67,18 @@ def candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[Mount]) ->
 
 
 def is_below(path: str, directory: str) -> bool:
-    """Whether a path is this directory or something in it."""
+    """Return whether ``path`` is ``directory`` itself or is inside it. Symbolic links are not resolved."""
     return path == directory or path.startswith(directory.rstrip("/") + "/")
 
 
 def plain(field: str) -> str:
-    """A path in a table of mounts, in which some characters are octal numbers."""
+    """Decode the octal escapes in a path from a mount table."""
     return _OCTAL.sub(lambda match: chr(int(match.group(1), 8)), field)
 
 
-# --- Mounts that are configured and missing: what seems to be lost may be on their file systems ---
+# --- File systems that are configured but not mounted, and may hold data that seems to be lost ---
 
-# Where systemd reads units from, with those that it generates for file systems that /etc/fstab does not have.
+# The directories that systemd loads units from. Generators add mount units that /etc/fstab does not list.
 _UNIT_DIRECTORIES = (
     "etc/systemd/system",
     "run/systemd/system",
@@ -89,9 +93,10 @@ _HEXADECIMAL = re.compile(rb"\\x([0-9a-f]{2})")
 
 
 def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...] | None:
-    """The configured mount points at, above and below these paths where no file system is mounted.
+    """Return the configured mount points at, above or below ``paths`` where no file system is mounted.
 
-    ``None`` if the configuration cannot be read. ``root`` is for tests.
+    Mount points are configured in ``/etc/fstab`` or by mount units. Return ``None`` if that configuration cannot be
+    read. ``root`` is for tests.
     """
     places = {resolved for path in paths for resolved in (os.path.normpath(path), os.path.realpath(path))}
     try:
@@ -106,6 +111,7 @@ def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...
 
 
 def _in_fstab(path: str) -> set[str]:
+    """Return the mount points in an fstab file, or an empty set if the file does not exist."""
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
             return _mount_points(stream.read())
@@ -114,18 +120,22 @@ def _in_fstab(path: str) -> set[str]:
 
 
 def _in_units(root: str) -> set[str]:
-    """The mount points of all mount units. systemd requires that their names are the escaped paths."""
+    """Return the mount points of all mount units. systemd requires the name of such a unit to be its escaped path."""
     names = {name for directory in _UNIT_DIRECTORIES for name in names_in(os.path.join(root, directory))}
     return {_path_of(name[: -len(_SUFFIX)]) for name in names if name.endswith(_SUFFIX)}
 
 
 def _path_of(escaped: str) -> str:
+    """Convert a path that is escaped for a systemd unit name, such as ``var-lib-etcd``, back to an absolute path."""
     path = os.fsencode("/" + escaped.replace("-", "/").lstrip("/"))
     return os.path.normpath(os.fsdecode(_HEXADECIMAL.sub(lambda match: bytes([int(match.group(1), 16)]), path)))
 
 
 def _mount_points(table: str) -> set[str]:
-    """Those in a table with the format of ``/etc/fstab``. Where an automount only waits, nothing is mounted yet."""
+    """Return the mount points in a table that has the format of ``/etc/fstab``.
+
+    ``autofs`` entries are left out, because an automount point that has not been triggered has nothing mounted.
+    """
     rows = (line.split() for line in table.splitlines())
     return {
         os.path.normpath(plain(row[1]))

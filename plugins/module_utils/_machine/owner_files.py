@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read, create, copy and hand over files in directories that another user controls, such as the data directory.
+"""Read, create, copy and change the owner of files in directories that another user controls.
 
-That user can replace any entry with a symbolic link or a named pipe at any time, so ``pinned_paths`` resolves
-all paths.
+An example is etcd's data directory. Its owner can replace any entry with a symbolic link or a named pipe at any time,
+so all paths are resolved with ``pinned_paths``.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def open_descriptor(path: str, *, directory: bool = False) -> int:
     except UnsafeLinkError:
         raise UnsafePathError(path, "A symbolic link leads to a file of another user") from None
     except OSError as error:
-        error.filename = path  # instead of the descriptor
+        error.filename = path  # report the caller's path, not /proc/self/fd
         raise
 
 
@@ -82,7 +82,7 @@ def create_entry(directory: int, name: str, mode: int) -> t.BinaryIO:
     with contextlib.suppress(FileNotFoundError):
         os.unlink(name, dir_fd=directory)
     stream = open(os.open(name, _CREATE, mode, dir_fd=directory), "wb")  # noqa: SIM115
-    with contextlib.suppress(PermissionError):  # a share with fixed modes
+    with contextlib.suppress(PermissionError):  # some network shares have fixed modes
         os.fchmod(stream.fileno(), mode)
     return stream
 
@@ -96,7 +96,7 @@ def copy_stream(source: t.BinaryIO, target: str) -> None:
 def copy_files(source: str, target: str) -> None:
     """Copy the regular files of a directory to a new directory. Subdirectories are left out.
 
-    :raises OSError: the directory has a symbolic link or a special file, or cannot be copied.
+    :raises OSError: the directory contains a symbolic link or a special file, or cannot be copied.
     """
     os.makedirs(target, mode=0o700)
     with open_directory(source) as directory:
@@ -107,11 +107,11 @@ def copy_files(source: str, target: str) -> None:
 
 
 def change_tree_owner(directory: int, owner: tuple[int, int], *, top_first: bool) -> None:
-    """Give a directory and its content to ``owner``, and close them to all other users.
+    """Change the owner of an open directory and its content to ``owner`` (UID, GID), with modes 0700 and 0600.
 
-    Use ``top_first`` to take a tree away from another user, who then cannot add entries that are not checked.
+    Use ``top_first`` to take a tree away from another user: that user then cannot add entries that escape the checks.
 
-    :raises UnsafePathError: the tree has a symbolic link, a hard link or a special file.
+    :raises UnsafePathError: the tree contains a symbolic link, a hard link or a special file.
     """
     if top_first:
         _change_owner(directory, owner, 0o700)
@@ -129,9 +129,9 @@ def change_tree_owner(directory: int, owner: tuple[int, int], *, top_first: bool
 
 
 def require_plain_tree(path: str) -> None:
-    """Verify that a directory, which no other user can change, has only regular files and directories.
+    """Verify that a tree contains only regular files and directories. No other user must be able to change the tree.
 
-    :raises UnsafePathError: it has a symbolic link or a special file.
+    :raises UnsafePathError: the tree contains a symbolic link or a special file.
     """
     for folder, folders, files in os.walk(path):
         for entry in (os.path.join(folder, name) for name in (*folders, *files)):
@@ -162,6 +162,7 @@ def _change_owner(descriptor: int, owner: tuple[int, int], mode: int) -> None:
 
 
 def _require_type(path: str, status: os.stat_result, *, directory: bool) -> None:
+    """Raise an ``OSError`` unless ``status`` describes a regular file, or a directory if ``directory`` is true."""
     if directory and not stat.S_ISDIR(status.st_mode):
         raise NotADirectoryError(errno.ENOTDIR, os.strerror(errno.ENOTDIR), path)
     if not directory and stat.S_ISDIR(status.st_mode):

@@ -29,13 +29,13 @@ class UnsafeLinkError(OSError):
 
 @contextlib.contextmanager
 def pinned_directory(path: str, *, create: bool = False, for_children: bool = False) -> t.Iterator[str]:
-    """Yield a name for a directory that no other user can redirect.
+    """Open a directory, and yield a path to it below ``/proc`` that no other user can redirect.
 
-    Entries of the directory may still be links, so only use calls on them that do not follow links.
+    Entries of the directory may still be symbolic links, so only use calls on them that do not follow links.
 
-    :param create: create the directory and its missing parents with mode 0755, whatever the umask.
-    :param for_children: see ``path_for_children``.
-    :raises OSError: the directory cannot be opened, or an unsafe link is on the way.
+    :param create: create the directory and its missing parents with mode 0755, regardless of the umask.
+    :param for_children: yield a path that is also valid in child processes, see ``path_for_children``.
+    :raises OSError: the directory cannot be opened, or the path contains an unsafe link.
     """
     descriptor = resolve_path(path, create=create)
     try:
@@ -49,7 +49,7 @@ def pinned_directory(path: str, *, create: bool = False, for_children: bool = Fa
 def open_pinned(path: str, flags: int) -> int:
     """Open an existing regular file, as an ``opener`` for ``open``. Never open a named pipe or a device.
 
-    :raises OSError: the file cannot be opened or is not regular, or an unsafe link is on the way.
+    :raises OSError: the file cannot be opened or is not regular, or the path contains an unsafe link.
     """
     descriptor = resolve_path(path)
     try:
@@ -63,7 +63,7 @@ def open_pinned(path: str, flags: int) -> int:
 
 
 def read_pinned(path: str) -> bytes:
-    """Read a regular file.
+    """Return the content of a regular file, without following unsafe links.
 
     :raises OSError: see ``open_pinned``.
     """
@@ -72,22 +72,28 @@ def read_pinned(path: str) -> bytes:
 
 
 def descriptor_path(descriptor: int) -> str:
-    """Return a name for an open file, for calls that take no descriptor."""
+    """Return the path of an open file below ``/proc/self/fd``, for calls that accept no descriptor."""
     return f"/proc/self/fd/{descriptor}"
 
 
 def path_for_children(descriptor: int) -> str:
-    """Return a name for an open file that also works in child processes of the same user, which do not inherit it."""
+    """Return the path of an open file below ``/proc/PID/fd``.
+
+    The path is also valid in child processes of the same user, which do not inherit the descriptor.
+    """
     # /proc may belong to another PID namespace, in which this process has another ID than os.getpid() returns.
     return f"{os.path.realpath('/proc/self')}/fd/{descriptor}"
 
 
 def resolve_path(path: str, *, create: bool = False) -> int:
-    """Return an ``O_PATH`` descriptor for a file or directory. See ``pinned_directory``."""
+    """Return an ``O_PATH`` descriptor for a file or directory, without following unsafe links.
+
+    See ``pinned_directory``.
+    """
     try:
         return _resolve(os.fspath(path), None, create=create, depth=0)
     except OSError as error:
-        error.filename = path  # instead of a single component
+        error.filename = path  # report the whole path, not the failing component
         raise
 
 
@@ -106,6 +112,11 @@ def _resolve(path: str, start: int | None, *, create: bool, depth: int) -> int:
 
 
 def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
+    """Return an ``O_PATH`` descriptor for the entry ``name`` of the directory ``parent``, following a safe link.
+
+    :param create: create a missing entry as a directory.
+    :raises UnsafeLinkError: the entry is another user's symbolic link to a file that this user does not own.
+    """
     # O_DIRECTORY triggers an automount, which O_PATH alone does not.
     flags = os.O_PATH | os.O_NOFOLLOW
     try:
@@ -133,6 +144,7 @@ def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
 
 
 def _make_public_directory(name: str, parent: int) -> None:
+    """Create a directory in ``parent`` with mode 0755, regardless of the umask, unless the name exists."""
     with contextlib.suppress(FileExistsError):
         os.mkdir(name, dir_fd=parent)
         created = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)

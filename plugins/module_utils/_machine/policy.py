@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What SELinux and fapolicyd go by when this machine starts a server."""
+"""Observe the SELinux and fapolicyd state that decides whether this machine can start a server."""
 
 from __future__ import annotations
 
@@ -15,18 +15,20 @@ from .._core.model import ObservedPolicy
 from .files import existing_directory, list_directory, read_text
 
 _ENFORCE = "sys/fs/selinux/enforce"
-# systemd keeps this link while the service is active
+# systemd keeps this link while the service is active.
 _FAPOLICYD = "run/systemd/units/invocation:fapolicyd.service"
 _LABEL = "security.selinux"
 _SHOWN = 3
-# The engines relabel these for no container, and many services use them.
+# Container engines refuse to relabel these directories, and many services use them.
 _SHARED = ("/home", "/media", "/opt", "/srv")
 
 
 def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
-    """``None`` if there is neither. ``programs`` may be missing: a new one gets the label of the directory above it.
+    """Return the SELinux and fapolicyd state that affects a server, or ``None`` if neither is enabled.
 
-    ``log_dir`` is that of a container, else empty.
+    :param programs: the binaries whose SELinux types are read if SELinux is enforcing. For a missing binary, the type
+        of the nearest existing directory is read, because a new file inherits that type.
+    :param log_dir: the WAL directory of a server that runs in a container, or else an empty string.
     """
     enforce = read_text(os.path.join(root, _ENFORCE)).strip()
     trusts = os.path.lexists(os.path.join(root, _FAPOLICYD))
@@ -41,7 +43,11 @@ def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str
 
 
 def _beside(data_dir: str, log_dir: str) -> tuple[str, ...]:
-    """Some of what the directory above the log has besides this server's data; nothing if the log is in the data."""
+    """Return a few entries of the WAL directory's parent that do not belong to this server.
+
+    Relabeling the parent for a container would affect these entries too. If the parent is a shared system directory
+    such as ``/srv``, return its path instead. Return nothing if the WAL directory is inside the data directory.
+    """
     above, log = os.path.split(log_dir.rstrip("/"))
     if above in ("", "/") or f"{log_dir}/".startswith(f"{data_dir.rstrip('/')}/"):
         return ()

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Running processes, read from ``/proc``.
+"""Read information about running processes from ``/proc``.
 
-``root`` is for tests with a recorded ``/proc``. If a process has exited or belongs to another user, functions return an
-empty value instead of raising an error.
+The parameter ``root`` lets tests use a recorded ``/proc``. If a process has exited or belongs to another user, the
+functions return an empty value instead of raising an error.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from .config_file_exchange import read_settings
 from .files import list_directory, read_bytes
 
 _LISTENING = "0A"
-_END = 0.1  # seconds in which a process that has let its files go closes its sockets
+_END = 0.1  # how long an exiting process needs to close its sockets after it has released its descriptors
 DELETED = " (deleted)"
 _PASSWORD_FLAG = re.compile("-+discovery-password")
 _PASSWORD = re.compile(r"(?s)(?<=^-discovery-password=).+|(?<=^--discovery-password=).+")
@@ -39,9 +39,10 @@ _PROXIES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
 
 
 class Stat(t.NamedTuple):
-    """From ``/proc/PID/stat``. ``ticks`` is the start time in clock ticks since boot, which with the PID is unique.
+    """Fields of ``/proc/PID/stat``.
 
-    ``loaded`` is false during ``execve`` and once the process has released its memory.
+    ``ticks`` is the start time in clock ticks since boot. Together with the PID, it identifies a process uniquely.
+    ``loaded`` is false during ``execve``, and after an exiting process has released its memory.
     """
 
     parent: int
@@ -51,20 +52,21 @@ class Stat(t.NamedTuple):
 
     @property
     def alive(self) -> bool:
-        """Whether it is neither a zombie nor dead."""
+        """Whether the process is neither a zombie nor dead."""
         return self.state not in "ZX"
 
 
 def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
-    """Observe an etcd process; ``None`` if it has exited or is not etcd.
+    """Return the observed state of an etcd process, or ``None`` if the process has exited or is not etcd.
 
-    ``executable`` and ``environment`` are empty if this user may not read them. ``environment`` includes settings from
-    flags or the configuration file. ``started`` is in seconds since the epoch, accurate to a second, as the kernel's
-    time of boot is.
+    In the result, ``executable`` and ``environment`` are empty if this user may not read them. ``environment`` includes
+    the settings from flags or the configuration file, with secrets redacted. ``started`` is in seconds since the epoch.
+    It is only accurate to a second, like the kernel's boot time.
     """
     if not is_etcd(pid, root=root):
         return None
-    # During execve and once it exits, it has no environment and arguments. What is read in between is complete.
+    # A process has no environment or arguments during execve and while it exits. The checks before and after the reads
+    # ensure that the values are complete.
     status = stat(pid, root=root)
     if status is None or not status.alive or not (status.loaded or environment(pid, root=root)):
         return None
@@ -85,9 +87,10 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
 
 
 def _proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
-    """The HTTP proxy that the server uses for other members, without its password; empty if none.
+    """Return the HTTP proxy through which a server reaches its peers, without the password, or an empty string.
 
-    Assumes that the others are on the same machine, or in the same network or domain.
+    ``own_urls`` are the server's advertised peer URLs. The peers are assumed to be on the same machine, or in the same
+    network or domain, as the first of these URLs.
     """
     proxy = next((variables[name] for name in _PROXIES if variables.get(name)), "")
     host = ""
@@ -98,7 +101,10 @@ def _proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
 
 
 def _spares_neighbours(no_proxy: str, host: str) -> bool:
-    """Whether ``NO_PROXY`` includes the network or domain of ``host``. An entry for the host alone does not count."""
+    """Return whether a ``NO_PROXY`` value covers the network or domain of ``host``.
+
+    An entry that matches only ``host`` itself does not count.
+    """
     ip = ip_of(host)
     for entry in no_proxy.lower().replace(" ", "").split(","):
         if entry == "*":
@@ -114,16 +120,18 @@ def _spares_neighbours(no_proxy: str, host: str) -> bool:
 
 
 def _settings(pid: int, root: str) -> dict[str, str]:
-    """All settings of an etcd process, by the names of their variables."""
+    """Return the settings of a running etcd process by variable name, including secrets. See ``settings_of``."""
     words, start = arguments(pid, root=root)[1:], directory(pid, root=root)
     return settings_of(environment(pid, root=root), words, start, f"{root}/{pid}/root")
 
 
 def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: str, inside: str = "") -> dict[str, str]:
-    """Return the settings of an etcd with these variables and arguments, by variable name.
+    """Return the settings that etcd uses with these environment variables and arguments, by variable name.
 
-    :param start: its working directory.
-    :param inside: its root directory: in a container, a file may be another one than that of its name on the host.
+    Arguments override variables. If either names a configuration file, only the settings of that file apply.
+
+    :param start: the working directory of the process.
+    :param inside: the root directory of the process. A path in a container may be a different file than on the host.
     :raises DataError: the configuration file needs PyYAML, see ``config_file_exchange``.
     """
     settings = {k: v for k, v in variables.items() if k.startswith(("ETCD_", "QUORUM_"))}
@@ -137,7 +145,10 @@ def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: s
 
 
 def is_etcd(pid: int, *, root: str = "/proc") -> bool:
-    """Whether its program, or if that is unreadable its first argument, is ``etcd``, maybe with a version."""
+    """Return whether the binary of a process is named ``etcd``, optionally followed by a version.
+
+    If the path of the binary is unreadable, the first word of the command line is checked instead.
+    """
     path = executable(pid, root=root)
     if not path:
         path = "".join(arguments(pid, root=root)[:1])
@@ -145,8 +156,9 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
 
 
 def servers(*, root: str = "/proc") -> dict[int, str]:
-    """The etcd servers on this machine, by process, each with its systemd service (``etcd.service``); empty for those
-    that run in none, and those in containers. Proxies are no servers.
+    """Return the etcd servers on this machine, as a mapping from PID to systemd service, such as ``etcd.service``.
+
+    The service is an empty string for a server that runs in a container or outside any service. Proxies are left out.
     """
     return {
         pid: "" if in_container(pid, root=root) else unit_of(pid, root=root)
@@ -165,7 +177,7 @@ def _is_proxy(pid: int, root: str) -> bool:
 
 
 def in_container(pid: int, *, root: str = "/proc") -> bool:
-    """Whether a process has another root directory than this one."""
+    """Return whether a process has a different root directory than the current process."""
     try:
         return not os.path.samefile(f"{root}/{pid}/root", "/")
     except OSError:
@@ -173,12 +185,15 @@ def in_container(pid: int, *, root: str = "/proc") -> bool:
 
 
 def outputs(pid: int, *, root: str = "/proc") -> tuple[str, str]:
-    """Where the links to its standard output and standard error lead."""
+    """Return the link targets of a process's standard output and standard error, such as a path or ``pipe:[1]``."""
     return _link(f"{root}/{pid}/fd/1"), _link(f"{root}/{pid}/fd/2")
 
 
 def package_of(program: str, *, root: str = "/") -> str:
-    """Debian's package with this program of etcd; empty if there is none. People also copy releases to its place."""
+    """Return the name of the Debian etcd package that owns the binary at this path, or an empty string.
+
+    The path alone proves nothing, because people also copy binaries from releases to the same location.
+    """
     for path in sorted(glob.glob(os.path.join(root, "var/lib/dpkg/info/etcd*.list"))):
         if program.encode() in _read(path).splitlines():
             return os.path.basename(path)[: -len(".list")]
@@ -186,18 +201,23 @@ def package_of(program: str, *, root: str = "/") -> str:
 
 
 def has_own_network(pid: int, *, root: str = "/proc") -> bool:
-    """Whether a process has other addresses and ports than this one. False if it belongs to another user."""
+    """Return whether a process is in a different network namespace than the current process.
+
+    Return false if the namespace is unreadable because the process belongs to another user.
+    """
     return _link(f"{root}/{pid}/ns/net") not in ("", _link(f"{root}/self/ns/net"))
 
 
 def every(*, root: str = "/proc") -> list[int]:
-    """All process IDs, ascending."""
+    """Return the IDs of all processes in ascending order."""
     return sorted(int(name) for name in list_directory(root) if name.isdigit())
 
 
 def sockets_of(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int]]:
-    """The addresses and ports that sockets of these protocols serve in this process's network namespace, by the links
-    that their processes have.
+    """Return the address and port of each listening socket of these protocols (``tcp``, ``udp``), IPv4 and IPv6.
+
+    Only the network namespace of the current process is read. The keys have the form ``socket:[INODE]``, like the links
+    in ``/proc/PID/fd``.
     """
     sockets = {}
     for protocol in protocols:
@@ -210,9 +230,10 @@ def sockets_of(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int
 
 
 def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
-    """All processes that accept TCP connections in this process's network namespace.
+    """Return the listening TCP sockets in the current network namespace, each with the process that owns it.
 
-    Some may end meanwhile, as a member without its data does again and again. Their sockets do not count.
+    Sockets of processes that exit during the search are left out. For example, a member without its data starts and
+    exits repeatedly.
     """
     sockets = sockets_of("tcp", root=root)
     owners: dict[str, int] = {}
@@ -233,16 +254,16 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
 
 
 def has_log_open(pid: int, *, root: str = "/proc") -> bool:
-    """Whether a member's process has a log open that still exists, wherever it is now.
+    """Return whether a process has a WAL file open that has not been deleted, even if the file has been moved.
 
-    True if its files cannot be read.
+    Also return true if the open files of the process cannot be read.
     """
     paths = files(pid, root=root)
     return not paths or any(path.endswith(".wal") for path in paths)
 
 
 def below(pid: int, *, root: str = "/proc") -> list[int]:
-    """The descendants of ``pid``, nearest first."""
+    """Return the PIDs of the descendants of a process, children first."""
     children: dict[int, list[int]] = {}
     for other in every(root=root):
         status = stat(other, root=root)
@@ -257,26 +278,29 @@ def below(pid: int, *, root: str = "/proc") -> list[int]:
 
 
 def above(pid: int, *, root: str = "/proc") -> list[int]:
-    """The ancestors of ``pid``, nearest first."""
+    """Return the PIDs of the ancestors of a process, its parent first."""
     status = stat(pid, root=root)
     return [status.parent, *above(status.parent, root=root)] if status is not None and status.parent else []
 
 
 def unit_of(pid: int, *, root: str = "/proc") -> str:
-    """The systemd service that a process belongs to, such as ``etcd.service``; empty if it belongs to none."""
+    """Return the systemd service that a process belongs to, such as ``etcd.service``, or an empty string."""
     unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
     return unit.group(1) if unit else ""
 
 
 def companions(pid: int, *, root: str = "/proc") -> list[str]:
-    """The programs that the systemd service of a process runs beside it, and not to start it."""
+    """Return the sorted command names of the other processes in the same systemd service as a process.
+
+    Ancestors of the process, such as a wrapper script, and its descendants are left out.
+    """
     unit, own = unit_of(pid, root=root), {pid, *above(pid, root=root), *below(pid, root=root)}
     others = [other for other in every(root=root) if unit and other not in own and unit_of(other, root=root) == unit]
     return sorted({words[0] for other in others for words in [arguments(other, root=root)] if words})
 
 
 def stat(pid: int, *, root: str = "/proc") -> Stat | None:
-    """Parent, state and start time of a process; ``None`` if it has exited."""
+    """Return the parent, state and start time of a process, or ``None`` if the process has exited."""
     # The name in parentheses may contain spaces and parentheses.
     words = _read(f"{root}/{pid}/stat").rpartition(b")")[2].split()
     try:
@@ -286,21 +310,22 @@ def stat(pid: int, *, root: str = "/proc") -> Stat | None:
 
 
 def arguments(pid: int, *, root: str = "/proc") -> tuple[str, ...]:
-    """The command line with the program's name; empty for kernel threads and zombies."""
+    """Return the command line of a process, including the command name. It is empty for kernel threads and zombies."""
     text = _read(f"{root}/{pid}/cmdline").decode(errors="replace")
     return tuple(text.rstrip("\0").split("\0")) if text else ()
 
 
 def environment(pid: int, *, root: str = "/proc") -> dict[str, str]:
-    """The environment with which it was started, including secrets."""
+    """Return the environment that a process was started with, including secrets."""
     text = _read(f"{root}/{pid}/environ").decode(errors="replace")
     return dict(pair.split("=", 1) for pair in text.split("\0") if "=" in pair)
 
 
 def executable(pid: int, *, root: str = "/proc") -> str:
-    """The resolved path of its program, with the suffix `` (deleted)`` if the file has been removed.
+    """Return the resolved path of a process's binary, with the suffix `` (deleted)`` if the file has been removed.
 
-    The kernel keeps the suffix for one that was put back, see ``package_guard``.
+    The kernel keeps the suffix even if the same file is linked to that path again, as ``package_guard`` does. The
+    suffix is dropped in that case.
     """
     path = _link(f"{root}/{pid}/exe")
     with contextlib.suppress(OSError):
@@ -310,53 +335,60 @@ def executable(pid: int, *, root: str = "/proc") -> str:
 
 
 def directory(pid: int, *, root: str = "/proc") -> str:
-    """The working directory."""
+    """Return the working directory of a process."""
     return _link(f"{root}/{pid}/cwd")
 
 
 def data_of(process: ObservedProcess) -> tuple[str, str | None]:
-    """The data directory of a running server, and that of its WAL if it is separate, whatever has set it up."""
+    """Return the absolute data directory and WAL directory of a running server, managed or not.
+
+    The WAL directory is ``None`` unless the server has a separate setting for it.
+    """
     settings, start = process.environment, directory(process.pid) or "/"
     path = settings.get("ETCD_DATA_DIR") or f"{settings.get('ETCD_NAME') or 'default'}.etcd"
     return absolute(start, path, settings.get("ETCD_WAL_DIR", ""))
 
 
 def absolute(start: str, path: str, wal: str) -> tuple[str, str | None]:
-    """Both directories of a server that was started in the first one. The WAL may be in the data."""
+    """Resolve the data directory ``path`` and the WAL directory ``wal`` against the working directory ``start``.
+
+    Return both absolute paths. The second path is ``None`` if ``wal`` is empty.
+    """
     return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
 
 
 def _address(digits: str) -> str:
-    """Parse an address of the kernel's tables: words of 32 bits in the machine's byte order."""
+    """Convert a hexadecimal address from ``/proc/net``, in 32-bit words of native byte order, to its usual notation."""
     words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
     return str(ipaddress.ip_address(b"".join(words)))
 
 
 def _named(pid: int, root: str) -> tuple[str, str]:
-    """The name and the systemd unit of a process."""
+    """Return the command name and the systemd service of a process. Both are empty if ``pid`` is 0."""
     if not pid:
         return "", ""
     return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), unit_of(pid, root=root)
 
 
 def files(pid: int, *, root: str = "/proc") -> list[str]:
-    """Where the links to its open files and sockets lead."""
+    """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``."""
     return [_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
 
 
 def booted(*, root: str = "/proc") -> float:
-    """When this machine or container has booted (epoch)."""
+    """Return when this machine or container booted, as the start time of PID 1 in seconds since the epoch."""
     init = stat(1, root=root)
     return _boot_time(root) + (init.ticks / os.sysconf("SC_CLK_TCK") if init is not None else 0.0)
 
 
 def _boot_time(root: str) -> float:
+    """Return when the kernel booted, in seconds since the epoch, or 0 if that is unknown."""
     match = re.search(rb"^btime (\d+)", _read(f"{root}/stat"), re.MULTILINE)
     return float(match.group(1)) if match is not None else 0.0
 
 
 def _without_secrets(words: t.Sequence[str]) -> tuple[str, ...]:
-    """The arguments, with ``***`` for the password, which may be one of its own."""
+    """Return the arguments with the value of ``--discovery-password`` replaced by ``***``."""
     return tuple(
         "***" if _PASSWORD_FLAG.fullmatch(before) else _PASSWORD.sub("***", word)
         for before, word in zip(("", *words), words)
@@ -364,6 +396,7 @@ def _without_secrets(words: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def _read(path: str) -> bytes:
+    """Return the content of a file, or empty bytes if the file cannot be read."""
     try:
         return read_bytes(path)
     except OSError:
@@ -371,6 +404,7 @@ def _read(path: str) -> bytes:
 
 
 def _link(path: str) -> str:
+    """Return the target of a symbolic link, or an empty string if the link cannot be read."""
     try:
         return os.readlink(path)
     except OSError:

@@ -2,9 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether something still moves. What takes longer with more data has no fixed limit: it ends when nothing moves."""
+"""Detect whether a process is still making progress, from its CPU time and I/O.
 
-# As a program, it has no AnsibleModule.run_command.
+An operation that takes longer with more data has no fixed timeout. It is given up only when it stops making progress.
+"""
+
+# The host tool also uses this module, and has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -18,31 +21,36 @@ import typing as t
 
 from .waiting import Waiting
 
-PATIENCE = 300.0  # seconds for which a program may stand still: at a low priority, it waits for all others
-IDLE, IDLE_SERVER = 0.001, 0.1  # work in a second that is none: connections are kept alive, and etcd sends heartbeats
+PATIENCE = 300.0  # How long a process may make no progress. A low-priority process has to wait for all other processes.
+# Work per second (see work_of) that does not count as progress: an idle process keeps its connections alive, and an
+# idle etcd server sends heartbeats.
+IDLE, IDLE_SERVER = 0.001, 0.1
 _PAUSE = 1.0
 
 
 def processor_time(pid: int) -> float:
-    """How many seconds a process has computed."""
+    """Return the CPU time, user plus system, that a process has used, in seconds."""
     with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stream:
         user, system = stream.read().rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 class ProcessorTimes(t.NamedTuple):
-    """The seconds that the threads of a process have run, and those that they were ready to run and had to wait."""
+    """The seconds that the threads of a process ``ran`` on a CPU, and ``waited`` for a CPU while runnable."""
 
     ran: float
     waited: float
 
     def since(self, earlier: ProcessorTimes) -> ProcessorTimes:
-        """The times after an earlier reading. Threads that have ended since then are missing."""
+        """Return how much both times have grown since an ``earlier`` reading, but at least zero.
+
+        Threads that have exited since that reading are not counted.
+        """
         return ProcessorTimes(max(self.ran - earlier.ran, 0.0), max(self.waited - earlier.waited, 0.0))
 
 
 def processor_times(pid: int, root: str = "/") -> ProcessorTimes:
-    """What the kernel has counted since the process started; nothing if it does not count."""
+    """Return the scheduler statistics of a process, summed over its threads. Both times are zero if unavailable."""
     threads = os.path.join(root, f"proc/{pid}/task")
     ran = waited = 0
     with contextlib.suppress(OSError):
@@ -54,12 +62,15 @@ def processor_times(pid: int, root: str = "/") -> ProcessorTimes:
 
 
 def work_of(pid: int) -> float:
-    """What a process has done: seconds of processor time, and megabytes read and written, also on connections."""
+    """Return a measure of the total work of a process: its CPU seconds plus the megabytes it has read and written.
+
+    Network traffic is included. Counters that cannot be read count as zero.
+    """
     done = 0.0
-    with contextlib.suppress(OSError):  # it has ended, or belongs to another user
+    with contextlib.suppress(OSError):  # the process has exited, or belongs to another user
         done += processor_time(pid)
         counters = io_counters(pid)
-        # Files that are mapped into memory, as databases are, only count in read_bytes.
+        # Reads from memory-mapped files, such as databases, only appear in read_bytes.
         done += sum(counters[name] for name in ("rchar", "wchar", "read_bytes")) / 1e6
     return done
 
@@ -73,7 +84,11 @@ def io_counters(pid: int) -> dict[str, int]:
 
 
 def _read_io_counters(pid: int) -> str:
-    """Read /proc/PID/io. Without CAP_SYS_PTRACE, as in the backup units, root needs the IDs of the process for that."""
+    """Return the content of ``/proc/PID/io``.
+
+    Without CAP_SYS_PTRACE, as in the backup units, root may not read that file. The function then temporarily switches
+    to the file system UID and GID of the process.
+    """
     with contextlib.suppress(PermissionError), open(f"/proc/{pid}/io", encoding="ascii") as stream:
         return stream.read()
     libc, status = ctypes.CDLL(None), os.stat(f"/proc/{pid}")
@@ -88,27 +103,35 @@ def _read_io_counters(pid: int) -> str:
 
 
 def work_of_server(pid: int) -> float:
-    """``work_of``, and seconds for which it was ready to work and others had the processors."""
+    """Return ``work_of`` a process plus the seconds that it has waited for a CPU, which is not a stall."""
     return work_of(pid) + processor_times(pid).waited
 
 
 class Progress:
-    """Tracks the ``Waiting`` for one process, which may do ``idle`` work per second without making progress."""
+    """A stall detector for one process.
+
+    The process has stalled after ``limit`` seconds in which it did no more than ``idle`` work per second.
+    """
 
     def __init__(self, now: float, limit: float = PATIENCE, idle: float = IDLE) -> None:
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
-        """Return whether the wait is over. ``done`` is all work until now, or ``None`` if it cannot be measured."""
+        """Record a sample of the process's work, and return whether the process has stalled.
+
+        ``done`` is the total work so far, or ``None`` if it cannot be measured.
+        """
         self._waiting = self._waiting.with_work(now, done)
         return self._waiting.is_over(now)
 
 
 def run(command: t.Sequence[str], patience: float = PATIENCE, **options: t.Any) -> subprocess.CompletedProcess[str]:
-    """Run a program until it ends, and capture its output. ``options`` are those of ``Popen``.
+    """Run a command for as long as it makes progress, and return its exit code and captured output.
 
-    :raises OSError: it cannot be run.
-    :raises subprocess.TimeoutExpired: it did nothing for ``patience`` seconds, and was killed.
+    ``options`` are passed to ``Popen``.
+
+    :raises OSError: the command cannot be started.
+    :raises subprocess.TimeoutExpired: the command made no progress for ``patience`` seconds, and was killed.
     """
     progress = Progress(time.monotonic(), patience)
     pipe = subprocess.PIPE

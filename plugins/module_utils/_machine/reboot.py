@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Why a machine needs a reboot, and the servers that are away for one.
+"""Detect whether a machine needs a reboot, and mark the servers that are drained for a reboot.
 
-A server that was stopped for a reboot is away: until the machine has booted, nobody else starts it. A file in /run says
-so, which the reboot removes.
+No other run starts a drained server before the machine has rebooted. The marker is a file in ``/run``, so the reboot
+removes it.
 """
 
 from __future__ import annotations
@@ -19,32 +19,34 @@ import typing as t
 from . import process as _process
 from .files import changed_at, list_directory, read_text, remove_file, write_whole
 
-AWAY_LIMIT = 3600.0  # seconds, after which another run may start the server: the one that stopped it was killed
+# After this time, the run that drained a server is assumed to have been killed, and another run may start the server.
+AWAY_LIMIT = 3600.0
 
-# Debian and Ubuntu, SUSE, and systems with rpm-ostree.
+# The files that request a reboot on Debian and Ubuntu, on SUSE, and on systems with rpm-ostree.
 _REQUIRED = ("run/reboot-required", "run/reboot-needed", "run/ostree/staged-deployment")
-# The packages of Red Hat's distributions after which dnf's needs-restarting asks for a reboot, each with one of its
-# files: the time of the last change of its inode is when the package was installed.
+# The Red Hat packages whose update makes dnf's needs-restarting ask for a reboot. Each package is listed with one of
+# its files, whose ctime shows when the package was installed.
 _CORE = {
     "glibc": "usr/lib64/libc.so.6",
     "systemd": "usr/lib/systemd/systemd",
     "dbus-broker": "usr/bin/dbus-broker-launch",
     "dbus-daemon": "usr/bin/dbus-daemon",
 }
-_MARGIN = 60.0  # seconds; clocks are set while a machine boots
+_MARGIN = 60.0  # allows for the clock being set during the boot
 _NUMBERS = re.compile(r"[\d.-]*")
-_RELEASES = {"deb", "bpo"}  # words in the names of Debian's kernels that are not those of another kind
+_RELEASES = {"deb", "bpo"}  # words in Debian's kernel names that denote a release, not a flavor
 _AWAY = "run/quorum.etcd"
-MACHINE = str(0xEFFFFFFC)  # the first namespace of processes, which is no container's: a constant of Linux
+# Linux gives this fixed inode number to the initial PID namespace, which does not belong to a container.
+MACHINE = str(0xEFFFFFFC)
 
 
 def boot_id(root: str = "/") -> str:
-    """A random ID that the kernel draws at each boot."""
+    """Return the random ID that the kernel generates at each boot."""
     return read_text(os.path.join(root, "proc/sys/kernel/random/boot_id")).strip()
 
 
 def pid_namespace() -> str:
-    """The number of the namespace that has the processes of this machine or container; empty if it is unknown."""
+    """Return the inode number of this process's PID namespace, or an empty string if it is unknown."""
     try:
         return str(os.stat("/proc/self/ns/pid").st_ino)
     except OSError:
@@ -52,9 +54,12 @@ def pid_namespace() -> str:
 
 
 def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, ...]:
-    """Why the machine needs a reboot; empty if it does not. ``running`` is the release of its kernel.
+    """Return the reasons why the machine needs a reboot, as phrases for the user.
 
-    A container runs the kernel of its host.
+    The tuple is empty if it needs none.
+
+    ``running`` is the release of the running kernel. Kernel updates are ignored in a container, which runs the kernel
+    of its host.
     """
     reasons = []
     booted = _process.booted(root=os.path.join(root, "proc"))
@@ -72,10 +77,11 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
 
 
 def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
-    """Whether another kernel was installed since the machine has booted: a newer one of the same kind, or one under the
-    name of the running one.
+    """Return whether a kernel update has been installed since the time ``booted``.
 
-    Newer ones that were there already were not booted, as the machine is set to another one.
+    An update is a newer version of the same flavor as the ``running`` release, or a new build under the same name. A
+    newer kernel that was already installed at boot does not count: the machine is configured to boot a different
+    kernel.
     """
     images = {
         name[len("vmlinuz-") :]: os.path.join(root, "boot", name)
@@ -90,7 +96,7 @@ def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
     kind, version = _kernel(running)
     for name, image in images.items():
         other, number = _kernel(name)
-        # A copy of the image on an EFI partition may have the time at which the kernel was built.
+        # Also check a module file, because an image on an EFI partition may carry the kernel's build time.
         files = (image, os.path.join(modules, name, "modules.builtin"))
         # New machines often install updates as soon as they have booted.
         since = booted + _MARGIN if name == running else booted
@@ -100,7 +106,10 @@ def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
 
 
 def _kernel(release: str) -> tuple[tuple[str, ...], tuple[list[int], list[int]]]:
-    """The kind of a kernel, such as that for clouds, and its version, from a name such as ``6.1.0-18-cloud-amd64``."""
+    """Split a kernel release such as ``6.1.0-18-cloud-amd64`` into its flavor and a comparable version.
+
+    The flavor consists of the words in the name, here ``("cloud", "amd")``.
+    """
     numbers = t.cast("t.Match[str]", _NUMBERS.match(release)).group()
     rest = release[len(numbers) :]
     kind = tuple(word for word in re.findall("[a-z]+", rest) if word not in _RELEASES)
@@ -108,25 +117,28 @@ def _kernel(release: str) -> tuple[tuple[str, ...], tuple[list[int], list[int]]]
 
 
 def _integers(text: str) -> list[int]:
+    """Return all numbers that occur in a string, in order."""
     return [int(number) for number in re.findall(r"\d+", text)]
 
 
-# --- Servers that are away ---
+# --- Drained servers ---
 
 
 def away_until(service: str, root: str = "/") -> float:
-    """Until when a server is away (epoch), 0 if it is not."""
+    """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained."""
     with contextlib.suppress(ValueError):
         until = float(read_text(_path(service, root)))
-        # After a change of the clock, the limit counts from now.
+        # A marker that expires too far in the future, because the clock was set back, is ignored.
         return until if time.time() < until <= time.time() + AWAY_LIMIT else 0.0
     return 0.0
 
 
 def set_away(service: str, away: bool, root: str = "/") -> None:
-    """Note that a server is away, or is back.
+    """Create the drain marker of a service if ``away`` is true, or else remove it.
 
-    :raises OSError: this is not possible.
+    The marker expires after ``AWAY_LIMIT``.
+
+    :raises OSError: the marker cannot be written or removed.
     """
     path = _path(service, root)
     if away:
@@ -137,4 +149,5 @@ def set_away(service: str, away: bool, root: str = "/") -> None:
 
 
 def _path(service: str, root: str) -> str:
+    """Return the path of a service's drain marker."""
     return os.path.join(root, _AWAY, f"{service}.away")

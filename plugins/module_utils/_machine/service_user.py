@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The user and group that own an instance's data, and the directories that they need."""
+"""Create the user and group that own an instance's data, and the directories that they need."""
 
 from __future__ import annotations
 
@@ -29,17 +29,21 @@ class Owner:
 
     @classmethod
     def current(cls) -> Owner:
-        """User and group of this process; IDs if they have no name."""
+        """Return the effective user and group of this process. A numeric ID stands in for a missing name."""
         return cls(_name_of(os.geteuid(), pwd.getpwuid), _name_of(os.getegid(), grp.getgrgid))
 
     @classmethod
     def of(cls, status: os.stat_result) -> Owner:
-        """User and group of a file; IDs if they have no name."""
+        """Return the user and group that own a file. A numeric ID stands in for a missing name."""
         return cls(_name_of(status.st_uid, pwd.getpwuid), _name_of(status.st_gid, grp.getgrgid))
 
     @classmethod
     def named(cls, user: str, group: str = "") -> Owner:
-        """A user with this group, or else the primary one; a user that does not exist yet gets one of its name."""
+        """Return the owner for a user name and an optional group name.
+
+        The default group is the user's primary group. If the user does not exist yet, it is a group with the user's
+        name.
+        """
         try:
             return cls(user, group or _name_of(pwd.getpwnam(user).pw_gid, grp.getgrgid))
         except KeyError:
@@ -47,11 +51,11 @@ class Owner:
 
     @property
     def unprivileged(self) -> bool:
-        """Whether this process cannot change ownership."""
+        """Whether this process does not run as root, and so cannot change the owner of files."""
         return os.geteuid() != 0
 
     def missing(self) -> bool:
-        """Whether the user or group does not exist."""
+        """Return whether the user or the group does not exist. Always return false if this process is not root."""
         if self.unprivileged:
             return False
         try:
@@ -61,13 +65,17 @@ class Owner:
         return False
 
     def ids(self) -> tuple[int, int]:
-        """:raises KeyError: one of them does not exist."""
+        """Return the UID and the GID.
+
+        :raises KeyError: the user or the group does not exist.
+        """
         return pwd.getpwnam(self.user).pw_uid, grp.getgrnam(self.group).gr_gid
 
     def create(self, run: RunCommand, *, home: str, sysusers_dir: str = "/etc/sysusers.d") -> None:
-        """Create the system user and group through ``sysusers.d``.
+        """Create the system user and group with a file in ``sysusers.d``.
 
-        Older releases of systemd cannot give a user another group there.
+        Older systemd releases cannot give a user a group with a different name that way. In that case, fall back to
+        ``groupadd`` and ``useradd``.
 
         :raises ServiceError: the user or group could not be created.
         """
@@ -84,7 +92,7 @@ class Owner:
             return
         reason = (err or out).strip() or "systemd-sysusers reported no error"
         with contextlib.suppress(OSError):
-            os.unlink(path)  # it would be read at every boot
+            os.unlink(path)  # systemd would read the failing file at every boot
         if self.group != self.user:
             run(["groupadd", "--system", "--force", self.group])
             options = ("--system", "--no-create-home", "--shell=/usr/sbin/nologin")
@@ -96,7 +104,10 @@ class Owner:
 
 
 def directory_problem(path: str, owner: Owner) -> str:
-    """What is wrong with a directory that must exist and be private (0700) to its owner; empty if nothing is."""
+    """Check that a directory exists, has the mode 0700 and belongs to ``owner``.
+
+    Return a short description of the first problem, such as ``missing`` or ``mode 0755``, or an empty string.
+    """
     try:
         status = os.stat(path)
     except FileNotFoundError:
@@ -114,7 +125,10 @@ def directory_problem(path: str, owner: Owner) -> str:
 
 
 def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
-    """Who else owns a data directory, or what a server has created there: it may have run as another user."""
+    """Return the owner of a data directory or of its ``member`` subdirectory if it differs from ``ids``, else ``None``.
+
+    The subdirectory has a different owner if the server previously ran as another user.
+    """
     for part in (path, os.path.join(path, "member")):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError):
             status = os.stat(part)
@@ -124,11 +138,13 @@ def _other_owner(path: str, ids: tuple[int, int]) -> Owner | None:
 
 
 def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None:
-    """Create a private directory, or correct its mode and owner; if the owner was wrong, also that of its content.
+    """Create a directory with mode 0700 for ``owner``, or correct the mode and owner of an existing directory.
 
-    :param owns_parent: a parent that is created gets the same owner. Only the parent of a WAL directory needs this, as
-        etcd creates that directory next to its final path and renames it.
-    :raises DataError: the operating system refuses, or the path is a link that root does not own.
+    If the owner was wrong, the owner of the content is changed too. Missing parents are created with mode 0755.
+
+    :param owns_parent: also give a newly created parent to ``owner``. Only the parent of a WAL directory needs this,
+        because etcd creates that directory next to its final path and then renames it.
+    :raises DataError: a system call fails, or the path is a symbolic link that root does not own.
     """
     parent_path, name = os.path.split(os.path.normpath(path))
     with changing(path, "prepared", DataError):
@@ -147,7 +163,10 @@ def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None
 
 
 def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
-    """Change the owner from the bottom up, so that an interrupted run is detected. Never follow a link."""
+    """Change the owner of a directory and its content, without following symbolic links.
+
+    The top directory is changed last, so that the next run detects an interrupted change.
+    """
     for _path, folders, files, descriptor in os.fwalk(os.path.join(directory, "."), topdown=False):
         for name in folders + files:
             os.chown(name, *ids, dir_fd=descriptor, follow_symlinks=False)
@@ -155,9 +174,12 @@ def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
 
 
 def refuse_foreign_link(path: str) -> None:
-    """Verify that a data or WAL directory is not a link that a user other than root has created.
+    """Verify that a data or WAL directory is not a symbolic link that a user other than root owns.
 
-    :raises DataError: it is such a link, which could lead to the data of another instance with the same user.
+    Such a link could lead to the data of another instance with the same user. The check only applies when running as
+    root.
+
+    :raises DataError: the path is such a link.
     """
     if os.geteuid() == 0 and os.path.islink(path) and os.lstat(path).st_uid != 0:
         raise DataError(
@@ -166,7 +188,7 @@ def refuse_foreign_link(path: str) -> None:
 
 
 def make_public(path: str) -> None:
-    """Create a directory and its parents, each 0755 whatever the umask, so that the server's user has access."""
+    """Create a directory and its missing parents with mode 0755, regardless of the umask."""
     if not path or os.path.isdir(path):
         return
     make_public(os.path.dirname(path))
@@ -176,6 +198,7 @@ def make_public(path: str) -> None:
 
 
 def _name_of(number: int, observe: t.Callable[[int], t.Any]) -> str:
+    """Look up the name of a user or group ID with ``observe``. Return the ID as a string if it has no name."""
     try:
         return str(observe(number)[0])
     except KeyError:

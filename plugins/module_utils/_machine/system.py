@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Addresses, architecture, distribution and service manager of the machine.
+"""Observe the addresses, architecture, distribution and service manager of this machine.
 
-Takes milliseconds, unlike gathering facts.
+This takes milliseconds, unlike Ansible's fact gathering.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ from .files import read_text
 from .process import servers
 from .reboot import boot_id, pid_namespace, reboot_reasons
 
-# The names in etcd's releases.
+# The architecture names that etcd's releases use, by the kernel's name.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "armv7l": "arm", "armv6l": "arm", "i386": "386", "i686": "386"}
-# Ansible's names for the families, by the IDs of os-release.
-_FAMILIES = {  # the others name one of these in ID_LIKE
+# Ansible's OS families, by the ID in os-release.
+_FAMILIES = {  # other distributions list one of these IDs in ID_LIKE
     "debian": "Debian",
     "rhel": "RedHat",
     "fedora": "RedHat",
@@ -39,13 +39,17 @@ _FAMILIES = {  # the others name one of these in ID_LIKE
 # Addresses reserved for documentation, which use the default route. Nothing is sent to them.
 _ELSEWHERE = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8::1"))
 _GLOBAL_SCOPE = "00"
-# Of the kernel's interface for programs: not in Python's module socket, and in /proc/net/if_inet6.
+# Linux constants: a socket option and its value, which Python's socket module lacks, and an address flag in
+# /proc/net/if_inet6.
 _ADDRESS_PREFERENCES, _PREFER_STABLE = 72, 2
 _TEMPORARY = 1
 
 
 def observe(*, root: str = "/") -> ObservedSystem:
-    """Observe this machine. ``architecture`` is named as in etcd's releases, ``distribution`` is os-release's ID."""
+    """Return the observed state of this machine, including its pending reboot and its running etcd servers.
+
+    In the result, ``architecture`` is named as in etcd's releases, and ``distribution`` is the ID from os-release.
+    """
     release = _os_release(root)
     names = [release.get("ID", ""), *release.get("ID_LIKE", "").split()]
     kernel = os.uname()
@@ -71,8 +75,8 @@ def observe(*, root: str = "/") -> ObservedSystem:
 
 
 def package_version(name: str, run: RunCommand) -> str:
-    """The upstream version of a package that apt would install; empty if unknown."""
-    # A shell returns an exit code if there is no apt, instead of an exception.
+    """Return the upstream version of the package that apt would install, or an empty string if it is unknown."""
+    # With a shell in between, a missing apt-cache causes an exit code instead of an exception.
     command = ["/bin/sh", "-c", 'exec "$0" "$@"', "apt-cache", "policy", name]
     _code, out, _problem = run(command, environ_update={"LC_ALL": "C"})
     match = re.search(r"^ *Candidate: (?:\d+:)?(\d+\.\d+\.\d+)", out, re.MULTILINE)
@@ -80,12 +84,20 @@ def package_version(name: str, run: RunCommand) -> str:
 
 
 def _default_address(addresses: t.Sequence[str]) -> str:
+    """Return the source address of the default route, preferring IPv4.
+
+    Without a default route, return the only entry of ``addresses``, or an empty string if there is not exactly one
+    entry.
+    """
     sources = (_source_address(family, elsewhere) for family, elsewhere in _ELSEWHERE)
     return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")
 
 
 def _source_address(family: socket.AddressFamily, destination: str) -> str:
-    """The source address of packets to ``destination``. Connecting a UDP socket sends nothing."""
+    """Return the source address that the kernel would choose for packets to ``destination``. Nothing is sent.
+
+    Return an empty string if there is no route, or if the address is a loopback or link-local address.
+    """
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as probe:
             if family == socket.AF_INET6:
@@ -99,7 +111,7 @@ def _source_address(family: socket.AddressFamily, destination: str) -> str:
 
 
 def usable_addresses(root: str) -> tuple[str, ...]:
-    """All addresses of this machine that other hosts could use, IPv4 first."""
+    """Return all addresses of this machine that other hosts could connect to, IPv4 first."""
     assigned: set[ipaddress.IPv4Address | ipaddress.IPv6Address] = set()
     # The routing trie has the type of each address in the line below it.
     for address in re.findall(r"\|-- (\S+)\n\s+/32 host LOCAL", read_text(os.path.join(root, "proc/net/fib_trie"))):
@@ -110,12 +122,12 @@ def usable_addresses(root: str) -> tuple[str, ...]:
 
 
 def temporary_addresses(root: str) -> tuple[str, ...]:
-    """The addresses of IPv6's privacy extensions, each of which expires after some days."""
+    """Return this machine's temporary IPv6 addresses (privacy extensions), which expire after some days."""
     return tuple(sorted(str(address) for address, flags in _ipv6_addresses(root) if flags & _TEMPORARY))
 
 
 def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
-    """The global addresses, with the kernel's flags."""
+    """Yield each global IPv6 address of this machine with its kernel flags."""
     for line in read_text(os.path.join(root, "proc/net/if_inet6")).splitlines():
         digits, _index, _prefix, scope, flags = line.split()[:5]
         if scope == _GLOBAL_SCOPE:
@@ -123,6 +135,7 @@ def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
 
 
 def _own_names(root: str) -> tuple[str, ...]:
+    """Return the host names that ``/etc/hosts`` maps to a loopback address, except for names like ``localhost``."""
     host_names: set[str] = set()
     for line in read_text(os.path.join(root, "etc/hosts")).splitlines():
         address, *names = line.partition("#")[0].split() or [""]

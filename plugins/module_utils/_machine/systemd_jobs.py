@@ -16,14 +16,14 @@ _AFTER = re.compile(r"^After=(.*)$", re.MULTILINE)
 
 
 class Job(t.NamedTuple):
-    """A job that starts a unit. ``after`` are the units that the unit is ordered after."""
+    """A systemd job that starts a unit. ``after`` contains the units in the ``After`` property of that unit."""
 
     is_running: bool
     after: frozenset[str] = frozenset()
 
 
 def start_jobs(run: RunCommand) -> dict[str, Job]:
-    """Return the jobs that start a unit, by the name of the unit."""
+    """Return the queued and running systemd jobs that start or restart a unit, by unit name."""
     listed = run(["systemctl", "list-jobs", "--no-legend", "--full"])[1]
     rows = [row for row in map(str.split, listed.splitlines()) if len(row) == 4 and row[2] in _STARTS]
     orders = _ordered_after([unit for _id, unit, _type, _state in rows], run)
@@ -55,7 +55,7 @@ def awaited_units(after: t.AbstractSet[str], jobs: t.Mapping[str, Job]) -> tuple
 
 
 def queued_text(units: t.Sequence[str]) -> str:
-    """Describe what a queued start waits for."""
+    """Return a phrase that lists the ``units`` that a queued start waits for, or else names ExecStartPre."""
     return ", ".join(units) or "the commands that its unit runs first (ExecStartPre)"
 
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether root can rely on a path, which it can only if no other user is able to change what the path leads to.
+"""Decide whether root can trust a path. A path is trusted only if no other user can change what it leads to.
 
-A module that does not run as root trusts its own user as well.
+A module that does not run as root also trusts its own user.
 """
 
 from __future__ import annotations
@@ -27,7 +27,8 @@ _ROOT_GROUPS = ("root", "staff")
 _ACL_ATTRIBUTE = "system.posix_acl_access"
 _GROUP_ACCESS, _OTHERS_ACCESS = 0o050, 0o005
 _NOBODY_ID = 65534
-# The new session has no controlling terminal, and the alarm outlasts exec.
+# A script that drops privileges and runs a command. The new session has no controlling terminal, and the alarm survives
+# exec, so it limits the command's run time.
 _RUN_AS = """\
 import os, signal, sys
 os.setsid()
@@ -99,7 +100,7 @@ def is_changeable(path: str) -> bool:
 def require_trusted(path: str) -> None:
     """Verify that no other user can change what ``path`` leads to.
 
-    :raises Refused: another user can.
+    :raises Refused: another user can change a component of the path.
     :raises OSError: a component cannot be examined.
     """
     untrusted = find_untrusted(path)
@@ -148,9 +149,10 @@ def reclaim_directory(path: str, service_user: str) -> None:
 
 
 def give_to_root(path: str) -> None:
-    """Make a directory or binary writable by root only. The caller must have verified its parents.
+    """Make root the owner of a directory or binary, and its only writer. The caller must have verified the parents.
 
-    The former owner can still read and search or execute it. If necessary, it gets the owner's primary group for that.
+    The previous owner keeps read and execute access. If necessary, the path is given to that user's primary group for
+    this purpose.
 
     :raises OSError: the path cannot be changed.
     """
@@ -165,7 +167,7 @@ def give_to_root(path: str) -> None:
         if mode & needed == needed:
             os.chown(path, os.geteuid(), -1)
         else:
-            # The mode comes first: an interrupted run must not leave the former owner without access.
+            # Grant the group access first: an interrupted run must not leave the previous owner without access.
             os.chown(path, -1, user.pw_gid)
             mode |= _GROUP_ACCESS
             os.chmod(path, mode)

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read file systems that may never answer, such as a hard-mounted network share whose server is down.
+"""Read file systems that may hang, such as a hard-mounted network share whose server is down.
 
-The kernel may not let a process exit while one of its threads waits for such a file system, so a child process reads.
+The kernel may not let a process exit while one of its threads waits for such a file system, so the reading is done in a
+child process.
 """
 
 from __future__ import annotations
@@ -33,10 +34,12 @@ class Unresponsive(DataError):
 
 
 def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
-    """Call ``read``, which reads below ``path``, in a child process. Wait as long as that process makes progress.
+    """Call ``read``, which reads below ``path``, in a child process, and return its result or raise its exception.
 
-    :raises Unresponsive: the process has done nothing for ``SILENCE_SECONDS``.
-    :raises DataError: the process was killed.
+    Wait for as long as the child process makes progress.
+
+    :raises Unresponsive: the child process has made no progress for ``SILENCE_SECONDS``.
+    :raises DataError: the child process was killed.
     """
     reader, writer = os.pipe()
     child = os.fork()
@@ -51,7 +54,7 @@ def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
         while not select.select([pipe], [], [], _POLL_SECONDS)[0]:
             waiting = waiting.with_work(time.monotonic(), work_of(child))
             if waiting.is_over(time.monotonic()):
-                os.kill(child, signal.SIGKILL)  # without waiting for its end, which may never come
+                os.kill(child, signal.SIGKILL)  # do not wait for the child, which may never exit
                 raise Unresponsive(
                     f"The file system of {waiting.awaited} did not answer within {waiting.limit_seconds:g} s.",
                     remedy="Repair its server or disk, or unmount it with `umount --force --lazy`. Then run again.",
@@ -77,11 +80,13 @@ def require_responsive(paths: t.Iterable[str | None]) -> None:
 
 
 def _probe(path: str) -> None:
+    """Send a request to the file system of ``path``, and ignore errors. The call blocks if the file system hangs."""
     with contextlib.suppress(OSError):
         os.statvfs(path)  # unlike stat, never answered from a cache
 
 
 def _send_outcome(read: t.Callable[[], object], writer: int) -> None:
+    """Call ``read`` in the child process, and write the pickled pair (result, exception) to the pipe ``writer``."""
     # Ansible waits until no process has the module's output open.
     nowhere = os.open(os.devnull, os.O_RDWR)
     for stream in range(3):

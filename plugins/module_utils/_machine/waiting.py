@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The state of a wait and the rule that ends it, and helpers for calls that take long."""
+"""Decide when to give up a wait, and run slow calls in threads or with a timeout."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import typing as t
 Item = t.TypeVar("Item")
 Result = t.TypeVar("Result")
 
-_MOST = 32  # threads
+_MOST = 32
 _SAMPLES_PER_LIMIT = 10
 
 
@@ -62,13 +62,16 @@ class Waiting:
 
 
 def started(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
-    """Run a function in a thread. Python would wait for those of a ``ThreadPoolExecutor`` on exit."""
+    """Start ``call`` in a daemon thread, and return a future for its result.
+
+    A ``ThreadPoolExecutor`` is not used, because Python waits for its threads on exit.
+    """
     future: concurrent.futures.Future[Result] = concurrent.futures.Future()
 
     def run() -> None:
         try:
             future.set_result(call())
-        except Exception as error:  # noqa: BLE001 - whoever waits gets it
+        except Exception as error:  # noqa: BLE001 - the future raises it for the caller
             future.set_exception(error)
 
     threading.Thread(target=run, daemon=True).start()
@@ -76,9 +79,9 @@ def started(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
 
 
 def within(seconds: float, call: t.Callable[[], Result]) -> Result:
-    """The result of a function.
+    """Call a function in a thread, and return its result if it finishes within ``seconds``.
 
-    :raises socket.timeout: it takes longer.
+    :raises socket.timeout: the call takes longer. Its thread keeps running.
     """
     try:
         return started(call).result(seconds)
@@ -89,7 +92,10 @@ def within(seconds: float, call: t.Callable[[], Result]) -> Result:
 def look_until(
     look: t.Callable[[], Result], is_over: t.Callable[[Result], object], seconds: float, pause: float
 ) -> Result:
-    """The first result of a function that ends the wait, or the one after so many seconds."""
+    """Call ``look`` every ``pause`` seconds until ``is_over`` accepts its result or ``seconds`` have passed.
+
+    Return the last result in both cases.
+    """
     waiting = Waiting("a result", time.monotonic(), seconds)
     while True:
         result = look()
@@ -99,7 +105,7 @@ def look_until(
 
 
 def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> list[Result]:
-    """The results of a function for all items, in their order."""
+    """Call a function for each item in a thread pool, and return the results in the order of the items."""
     todo = list(items)
     if len(todo) < 2:
         return [call(item) for item in todo]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Options that modules share."""
+"""Define the options that several modules share, and the common entry point of the modules."""
 
 from __future__ import annotations
 
@@ -24,8 +24,9 @@ Result = t.Dict[str, t.Any]
 
 
 class ArgumentSpec(t.Dict[str, t.Any]):
-    """The arguments of ``AnsibleModule``: a module's own options with the rules between them, and shared ones. Its own
-    take precedence.
+    """The keyword arguments for ``AnsibleModule``, merged from a module's ``own`` options and ``shared`` specs.
+
+    ``rules`` are arguments such as ``required_if``. The module's own options take precedence over shared options.
     """
 
     def __init__(self, own: t.Mapping[str, t.Any], *shared: ArgumentSpec, **rules: t.Any) -> None:
@@ -37,15 +38,17 @@ class ArgumentSpec(t.Dict[str, t.Any]):
 
 
 def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpec, *errors: type[Exception]) -> None:
-    """Run a module. ``act`` returns its result, with ``diff`` and ``warnings`` for Ansible to show.
+    """Create the ``AnsibleModule``, call ``act`` with it, and exit with the result or the error.
 
-    ``errors`` are more kinds of errors with messages for users, besides ``QuorumError``.
+    ``act`` returns the result, which may include ``diff`` and ``warnings`` for Ansible to show. A ``QuorumError`` makes
+    the module fail with the error's message, remedy and details. ``errors`` are further exception types whose messages
+    are meant for users.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
-        # Ansible prints this message as it is, and it may quote a key or value of a client.
+        # Ansible prints this message unchanged, and the message may quote a key or value that a client has written.
         module.fail_json(
             msg=without_control_characters(str(error)),
             remedy=error.remedy,
@@ -62,12 +65,12 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
 
 
 def difference(name: str, before: t.Any, after: t.Any) -> Result:
-    """The content of a file, unit or the like before and after, for ``diff``."""
+    """Build an entry for Ansible's ``diff`` from the content of ``name``, such as a file, before and after a change."""
     return {"before_header": name, "after_header": name, "before": before, "after": after}
 
 
 def connection_spec() -> ArgumentSpec:
-    """The options of all modules that connect to etcd; documented in the fragment ``_connection``."""
+    """Return the options of all modules that connect to etcd, as documented in the fragment ``_connection``."""
     options: Result = {
         "endpoints": {
             "type": "list",
@@ -95,7 +98,10 @@ def connection_spec() -> ArgumentSpec:
 
 
 def login_spec() -> ArgumentSpec:
-    """``connection_spec`` for modules with a user among their own options: the login is ``login_user`` instead."""
+    """Return the connection options for modules that have a ``user`` option of their own.
+
+    The credentials are named ``login_user`` and ``login_password``, and there is no ``new_password``.
+    """
     options = connection_spec()["argument_spec"]
     login_options = {name: options[name] for name in options if name not in ("user", "password", "new_password")}
     for name in ("user", "password"):
@@ -104,9 +110,9 @@ def login_spec() -> ArgumentSpec:
 
 
 def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
-    """The connection for the options of ``connection_spec``.
+    """Build the connection settings from the options of ``connection_spec``.
 
-    :raises InvalidInput: a user without a password, or an invalid timeout or cluster ID.
+    :raises InvalidInput: a user has no password, or the timeout or the cluster ID is not valid.
     """
     if params["user"] and params["password"] is None:
         option = "login_password" if "login_user" in params else "password"
@@ -118,9 +124,10 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
 
 
 def present_path(path: str | None) -> str | None:
-    """The path of a certificate or key; ``None`` if there is none.
+    """Return the path of a certificate or key, or its new location if the role has moved the file.
 
-    On the controller, the role moves the directory ``pki`` of earlier versions out of inventories to ``.etcd/pki``.
+    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``. Return ``None`` if
+    ``path`` is not set.
     """
     if not path or os.path.exists(path):
         return path or None
@@ -130,9 +137,10 @@ def present_path(path: str | None) -> str | None:
 
 
 def parse_id(text: str, what: str) -> str:
-    """Normalize the ID of a ``what`` (``member`` or ``cluster``): lower case, without leading zeros.
+    """Return a member or cluster ID in lowercase and without leading zeros.
 
-    :raises InvalidInput: it is not hexadecimal.
+    :param what: ``member`` or ``cluster``, for the error message.
+    :raises InvalidInput: the ID is not a nonzero hexadecimal number of up to 16 digits.
     """
     digits = text.strip().lower().lstrip("0")
     if not digits or len(digits) > 16 or not set(digits) <= set("0123456789abcdef"):
@@ -143,20 +151,26 @@ def parse_id(text: str, what: str) -> str:
 
 
 def check_timeout(seconds: float) -> None:
-    """:raises InvalidInput: this is not a valid time to wait for an answer."""
+    """Validate the option ``timeout``.
+
+    :raises InvalidInput: the value is not a finite number greater than 0.
+    """
     if not 0 < seconds < math.inf:
         raise InvalidInput(f"timeout must be greater than 0, not {seconds:g}.")
 
 
 def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
-    """:raises InvalidInput: one of these options is negative, infinite or not a number."""
+    """Validate the options with these ``names`` as numbers of seconds.
+
+    :raises InvalidInput: a value is negative, infinite or not a number.
+    """
     for name in names:
         if not 0 <= params[name] < math.inf:
             raise InvalidInput(f"{name}: {params[name]:g} is not a valid number of seconds.")
 
 
 def instance_spec() -> ArgumentSpec:
-    """The options that identify an instance; documented in the fragment ``_instance``."""
+    """Return the options that identify an instance, as documented in the fragment ``_instance``."""
     own = {
         "service": {"type": "str", "default": "etcd"},
         "deployment": {"type": "str", "choices": ["systemd", "docker", "podman", "procfile"], "default": "systemd"},
@@ -173,7 +187,7 @@ def instance_spec() -> ArgumentSpec:
 
 
 def backups_spec() -> ArgumentSpec:
-    """The options with which modules find the backups of a cluster, and the programs to read them."""
+    """Return the options that locate the backups of a cluster and the binaries that read them."""
     own = {
         "path": {"type": "path", "default": "/var/backups/etcd"},
         "cluster": {"type": "str", "default": "etcd"},
@@ -184,7 +198,7 @@ def backups_spec() -> ArgumentSpec:
 
 
 def _user_fallback() -> str:
-    """The name in ``ETCDCTL_USER``, which may be ``name:password``: the password must not become part of it."""
+    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``."""
     name = os.environ.get("ETCDCTL_USER", "").partition(":")[0]
     if not name:
         raise AnsibleFallbackNotFound
@@ -192,7 +206,7 @@ def _user_fallback() -> str:
 
 
 def _password_fallback() -> str:
-    """``ETCDCTL_PASSWORD``, or the password in ``ETCDCTL_USER``."""
+    """Return ``ETCDCTL_PASSWORD``, or else the password in ``ETCDCTL_USER``."""
     password = os.environ.get("ETCDCTL_PASSWORD")
     if password is not None:
         return password

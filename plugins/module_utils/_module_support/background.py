@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Work that takes long goes on in a process of its own, while its module returns and says how far it is.
+"""Run long work in a background process, so that the module can return in between and report progress.
 
-Whoever asks next gets the outcome through a socket without a file, which ends with the process.
+A later call of the module collects the outcome through an abstract Unix socket, which disappears with the process.
 """
 
 from __future__ import annotations
@@ -23,18 +23,21 @@ from .._core.errors import QuorumError
 from .._machine.waiting import Waiting
 
 OPTIONS = {"return_after": {"type": "float", "default": 0.0}, "job": {"type": "str"}}
-"""Those of such a module; documented in the fragment ``_module_support/background``."""
+"""The options of a module that works in the background, as documented in the fragment ``_background``."""
 
-_KEPT = 600.0  # seconds for which the outcome waits: the run may have been killed
+_KEPT = 600.0  # How long a finished job waits for its outcome to be collected. The run may have been killed.
 _RETRY_SECONDS = 0.1
 
 Result = t.Dict[str, t.Any]
 
 
 def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], params: t.Mapping[str, t.Any]) -> Result:
-    """The result of ``work``, or after ``return_after`` seconds the ``job`` to ask for, and how far it is.
+    """Run ``work`` in a background process, and return its result if it finishes within ``return_after`` seconds.
 
-    :raises QuorumError: as ``work`` does, or its process was ended.
+    Otherwise return ``waiting``, the ``job`` ID and the ``progress`` message from ``how_far``. If ``params`` has a
+    ``job``, wait for that job instead of starting a new job. If ``return_after`` is 0, call ``work`` directly.
+
+    :raises QuorumError: ``work`` has failed, or the background process was killed.
     """
     if not params["return_after"]:
         return work()
@@ -75,6 +78,7 @@ def _connect(connection: socket.socket, job: str, seconds: float) -> None:
 
 
 def _start(work: t.Callable[[], Result]) -> str:
+    """Fork a process that runs ``work``, and return the job ID, which is the name of the process's socket."""
     job = f"quorum.etcd-{secrets.token_hex(8)}"
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind(f"\0{job}")
@@ -88,21 +92,22 @@ def _start(work: t.Callable[[], Result]) -> str:
 
 
 def _carry_out(work: t.Callable[[], Result], listener: socket.socket) -> None:
+    """Run ``work`` in the detached child process, then offer the outcome on ``listener`` until a caller confirms it."""
     os.setsid()
     nowhere = os.open(os.devnull, os.O_RDWR)
-    for stream in range(3):  # Ansible waits until nobody has these any more
+    for stream in range(3):  # Ansible waits until no process has the module's streams open
         os.dup2(nowhere, stream)
     try:
         outcome: Result = {"result": work()}
     except QuorumError as error:
         outcome = {"message": error.message, "remedy": error.remedy, "details": error.details}
-    except Exception as error:  # noqa: BLE001 - the module shows it
+    except Exception as error:  # noqa: BLE001 - the module reports it
         outcome = {"message": repr(error), "remedy": "", "details": {"exception": traceback.format_exc()}}
     listener.settimeout(_KEPT)
     is_delivered = False
     while not is_delivered:
         connection = listener.accept()[0]
-        with connection, contextlib.suppress(OSError):  # who has asked before is gone
+        with connection, contextlib.suppress(OSError):  # earlier callers have already disconnected
             if _is_own(connection):
                 connection.sendall(json.dumps(outcome).encode())
                 connection.shutdown(socket.SHUT_WR)
@@ -110,6 +115,6 @@ def _carry_out(work: t.Callable[[], Result], listener: socket.socket) -> None:
 
 
 def _is_own(connection: socket.socket) -> bool:
-    """Whether a process of the same user is at the other end."""
+    """Return whether the process at the other end of a Unix socket runs as the same user."""
     _pid, user, _group = struct.unpack("3i", connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))
     return bool(user == os.geteuid())

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The undocumented parts of ``AnsibleModule`` that the modules use.
+"""Wrap the undocumented parts of ``AnsibleModule`` that the modules use.
 
 For the controller, see ``plugin_utils/_ansible/compat``.
 

@@ -19,9 +19,11 @@ _DISTINCT_PASSWORD_LENGTH = 12
 
 
 def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
-    """Stop masking the letters of passwords, and return the ``invocation`` with which the module must then exit.
+    """Stop Ansible from masking passwords as substrings of the result, and hide the secret options instead.
 
-    No result of this collection contains a password, except in the ``invocation`` that Ansible would add.
+    Return a dictionary that the module must add to its result. It contains an ``invocation`` with a placeholder for
+    each secret option, and is empty if no secret option is set. This is safe because no result of this collection
+    contains a password, except in the ``invocation`` that Ansible would add.
     """
     secrets: list[tuple[str, t.Any]] = []
     shown = _replace_secrets(module.argument_spec, module.params, secrets)
@@ -41,6 +43,7 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
 
 
 def _values_in(secret: t.Any) -> t.Iterable[t.Any]:
+    """Return the values of a dictionary, the items of a list, or a list of the single value."""
     if isinstance(secret, dict):
         return secret.values()
     return secret if isinstance(secret, list) else [secret]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The service of an instance whose server may still run in a container of another tool."""
+"""Provide the service of an instance whose server may still run under another supervisor."""
 
 from __future__ import annotations
 
@@ -24,10 +24,10 @@ from .supervisors import Keepers
 
 
 class AdoptableService(Service):
-    """Combines the instance's systemd unit with the keeper that runs the server until the unit takes over.
+    """An instance's systemd unit, combined with the supervisor that runs the server until the unit replaces it.
 
-    A server in a container counts as the main process. It is found by its data, which an adoption may move from
-    ``former_data_dir`` to ``data_dir``.
+    A server in an unmanaged container counts as the main process. It is found by its data directory, which an adoption
+    may move from ``former_data_dir`` to ``data_dir``.
     """
 
     def __init__(
@@ -44,12 +44,16 @@ class AdoptableService(Service):
         self._surroundings_by_pid: dict[int, dict[str, tuple[str, ...]]] = {}
 
     def observed(self) -> ObservedService:
-        """Observe the unit, and any keeper that runs the server or may start it."""
+        """Return the state of the unit, including any supervisor that runs the server or may start it."""
         unit_state = self._systemd.observed()
         return self._with_former_keeper(unit_state) if self._files.is_managed() else self._with_keeper(unit_state)
 
     def observe(self, pid: int) -> ObservedProcess | None:
-        """Observe a main process from ``observed``. A process in a container gets the paths of this host."""
+        """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
+
+        For an unmanaged server, the result has absolute paths as this host sees them, and includes its
+        ``surroundings``.
+        """
         process, keeper = self._systemd.observe(pid), self._keeper_by_pid.get(pid)
         if process is None:
             return None
@@ -62,7 +66,10 @@ class AdoptableService(Service):
         return process if keeper is None else with_host_paths(process, keeper)
 
     def write_unit(self, unit: str | None) -> bool:
-        """Write or remove the unit. If a package has a unit of the same name, that unit stays enabled."""
+        """Write the unit, or remove it if ``unit`` is ``None``. Return whether the file has changed.
+
+        If removing an enabled unit uncovers a package's unit of the same name, that unit is enabled instead.
+        """
         was_enabled = unit is None and self._systemd.unit() is not None and self._systemd.disable()
         changed = self._systemd.write_unit(unit)
         if was_enabled and self._systemd.observed().exists:
@@ -70,7 +77,7 @@ class AdoptableService(Service):
         return changed
 
     def pause(self) -> None:
-        """Stop the server, but let its keeper start the server again later."""
+        """Stop the server, but leave its container's restart policy unchanged. See ``Keepers.pause``."""
         observed = self.observed()
         self._systemd.stop()
         keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper
@@ -78,14 +85,14 @@ class AdoptableService(Service):
             self._keepers.pause(keeper, observed.main_pid)
 
     def stop(self) -> None:
-        """Stop the unit, and stop for good any server that runs in a container or is about to start there."""
+        """Stop the unit, and permanently stop any server that a supervisor runs or is about to start."""
         self._systemd.stop()
         observed = self.observed()
         keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper or self._returning_keeper()
         if keeper is not None:
             self._keepers.stop(keeper, observed.main_pid)
 
-    # The keeper has no part in the following operations.
+    # The following operations do not involve the supervisor.
 
     def unit(self) -> str | None:
         return self._systemd.unit()
@@ -112,10 +119,14 @@ class AdoptableService(Service):
         return self._systemd.log(since=since, lines=lines)
 
     def _with_keeper(self, observed: ObservedService) -> ObservedService:
-        """Add the keeper of a server that is not adopted yet. Another tool's unit may only wait for a container."""
+        """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.
+
+        If the server runs in a container, it becomes the main process, because the main process of another tool's unit
+        may only be waiting for that container. If the server is down, the supervisor that could start it is added.
+        """
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
-        origin = interrupted_origin(self._files)  # the data may be back there
+        origin = interrupted_origin(self._files)  # a rollback may have moved the data back there
         pid = kept_server([*self._data_dirs, *([origin.data] if origin is not None else [])])
         if pid and pid not in self._keeper_by_pid:
             self._keeper_by_pid[pid] = keeper_of(pid, self.name, self._run)
@@ -126,16 +137,18 @@ class AdoptableService(Service):
         return dataclasses.replace(observed, keeper=self._idle_keeper)
 
     def _with_former_keeper(self, observed: ObservedService) -> ObservedService:
-        """Add the former keeper of an adopted server, if the former tool has set the keeper up again.
+        """Return the unit's state, adjusted for an adopted server's previous supervisor if that has been set up again.
 
-        kubeadm writes the manifest again, and the kubelet may be faster at boot. kubespray writes its unit.
+        For example, kubeadm rewrites the manifest, and the kubelet may then start before the unit at boot. Kubespray
+        rewrites its unit.
         """
         keeper = self._former_keeper()
         has_manifest = keeper is not None and is_back(keeper)
         if keeper is None or (_process.is_etcd(observed.main_pid) and not has_manifest):
             return observed
         pid = kept_server(self._data_dirs)
-        if pid and _process.has_log_open(pid):  # not a server that fails because the unit's server has the ports
+        # Ignore a server that only fails because the unit's server has the ports.
+        if pid and _process.has_log_open(pid):
             present = keeper if has_manifest else keeper_of(pid, self.name, self._run)
             if present is not None:
                 self._keeper_by_pid[pid] = present
@@ -143,17 +156,19 @@ class AdoptableService(Service):
         return dataclasses.replace(observed, keeper=keeper) if has_manifest else observed
 
     def _former_keeper(self) -> Keeper | None:
+        """Return the supervisor that ran the server before its adoption, or ``None`` if there is none on record."""
         try:
             former = self._files.former()
-        except DataError:  # only root may read it
+        except DataError:  # only root may read the record
             return None
         return former.keeper if former is not None else None
 
     def _returning_keeper(self) -> Keeper | None:
-        """Return the keeper that a rollback has told to start its server again, which takes a while."""
+        """Return the supervisor that a rollback has asked to restart its server, which takes a while, or ``None``."""
         previous = self._files.previous()
         return previous.keeper if previous is not None and previous.unit == self.unit() else None
 
     @functools.cached_property
     def _idle_keeper(self) -> Keeper | None:
+        """The supervisor of a stopped server with this instance's data, if any."""
         return next(filter(None, (idle_keeper(path, self._systemd, self._run) for path in self._data_dirs)), None)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Servers that are part of something else, such as a Kubernetes distribution, which adds, removes and upgrades them."""
+"""Detect servers that are part of another product, such as a Kubernetes distribution.
+
+That product adds, removes and upgrades its servers, so they cannot be adopted.
+"""
 
 from __future__ import annotations
 
@@ -14,16 +17,19 @@ from .._machine import process as _process
 from .._machine.files import read_text
 from .static_pods import pod_of
 
-# What the command lines of their servers have.
+# Kubernetes distributions, by a string in the command line of their etcd.
 _DISTRIBUTIONS = {"/server/db/etcd/config": "RKE 2", "/etc/kubernetes/static-pod-": "OpenShift"}
 _K0S = "k0s"
-_NIXOS = "/etc/NIXOS"  # all units there are made from one configuration, and cannot be written
-# Containers of LXC, Incus and systemd-nspawn have a systemd of their own, and are hosts for Ansible, too.
+_NIXOS = "/etc/NIXOS"  # NixOS generates all units from its configuration, and they are read-only
+# LXC, Incus and systemd-nspawn containers run their own systemd, so Ansible treats them as separate hosts.
 _SYSTEM = re.compile(r"/lxc(?:\.payload\.|/)([^/\s]+)|/(?:machine-|systemd-nspawn@)([^/\s]+)\.(?:scope|service)")
 
 
 def foreign_keeper(pid: int) -> Keeper | None:
-    """What a server is part of; ``None`` for one that can be adopted, such as a static pod of kubeadm."""
+    """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
+
+    Return ``None`` for any other server, such as a static pod of kubeadm.
+    """
     words = _process.arguments(pid) or ()
     name = next((name for sign, name in _DISTRIBUTIONS.items() if sign in " ".join(words)), "")
     cgroup = read_text(f"/proc/{pid}/cgroup") if _process.in_container(pid) else ""
@@ -42,7 +48,10 @@ def foreign_keeper(pid: int) -> Keeper | None:
 
 
 def embedding() -> Keeper | None:
-    """The program that contains a member, as k3s does; ``None`` if there is none."""
+    """Find a process that embeds an etcd member, as k3s does, and return it as a supervisor that prevents an adoption.
+
+    Such a process is not etcd, but has a WAL file open. Return ``None`` if there is no such process.
+    """
     for pid in _process.every():
         if any("/member/wal/" in path for path in _process.files(pid)) and not _process.is_etcd(pid):
             return _owner(_program(pid))
@@ -50,9 +59,11 @@ def embedding() -> Keeper | None:
 
 
 def _program(pid: int) -> str:
+    """Return the file name of a process's binary."""
     return os.path.basename(_process.executable(pid))
 
 
 def _owner(name: str) -> Keeper:
+    """Build the supervisor entry for a server that the product ``name`` manages."""
     problem = f"its etcd is part of {name}, which manages it"
     return Keeper("owner", name, problem=problem, remedy="Leave it to that, and its host out of the group etcd.")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Describe the process of an unmanaged server as the host sees it: paths, listeners and surroundings."""
+"""Describe the process of an unmanaged server from the host's view: its paths, listeners and runtime settings."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 
 
 def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess:
-    """Convert the paths and listeners of a process in a container to those of the host."""
+    """Return a containerized process with the paths and listen URLs in its settings converted to the host's view."""
 
     def replaced(match: t.Match[str]) -> str:
         return host_path(process.pid, match.group()) or match.group()
@@ -44,7 +44,11 @@ def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess
 def read_surroundings(
     pid: int, keeper: Keeper | None, unit: str, drop_ins: str, run: RunCommand
 ) -> dict[str, tuple[str, ...]]:
-    """Return what a server would lose with its present unit or container. The unit's drop-ins stay in effect."""
+    """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
+
+    The result maps each setting, such as a unit directive, to its values. Settings in ``drop_ins`` are left out,
+    because drop-ins stay in effect.
+    """
     own = {
         **of_unit(unit),
         **of_process(_process.environment(pid), _process.outputs(pid), len(os.sched_getaffinity(0))),
@@ -60,7 +64,7 @@ def read_surroundings(
 
 
 def _neighbours(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the running containers that can resolve a container's name."""
+    """Return the names of the running containers that share a network with DNS with this container."""
     attached = container.get("NetworkSettings", {}).get("Networks") or {}
     networks = [name for name in attached if name not in _NETWORKS_WITHOUT_DNS]
     found = [engine.call("ps", f"--filter=network={name}", "--format={{.Names}}")[1].split() for name in networks]

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Servers that the kubelet runs as static pods, as kubeadm sets them up.
+"""Find, stop and restart servers that the kubelet runs as static pods, as kubeadm sets them up.
 
-The kubelet runs what is in the directory of manifests, and stops a pod when its manifest is gone. A manifest that is
-moved to the directory above can be moved back.
+The kubelet runs a pod for each file in its manifest directory, and stops a pod when its manifest disappears. To stop a
+server, its manifest is moved to the parent directory, from where it can be moved back.
 """
 
 from __future__ import annotations
@@ -28,31 +28,41 @@ _IDENTIFYING = re.compile(r"--(?:data-dir|name|initial-advertise-peer-urls)=")
 
 
 def pod_of(arguments: t.Sequence[str]) -> Keeper | None:
-    """The kubelet as the keeper of a server with this command line; ``None`` if no manifest has it."""
+    """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches."""
     return _keeper([word for word in arguments if _IDENTIFYING.match(word)])
 
 
 def keeper_of_data(data_dir: str) -> Keeper | None:
-    """The kubelet as the keeper of a server with this data, which may be down; ``None`` if no manifest has it."""
+    """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
+
+    The server need not be running.
+    """
     keeper = _keeper(["--data-dir=", f"path: {data_dir}\n"])
-    # Without its manifest, the pod is no obstacle.
+    # If the manifest has already been moved away, no problem prevents an adoption.
     return keeper if keeper is None or os.path.exists(keeper.name) else Keeper(KUBELET, keeper.name)
 
 
 def is_back(keeper: Keeper) -> bool:
-    """Whether the kubelet runs a pod again that it had been made to stop: kubeadm has written the manifest anew."""
+    """Return whether the supervisor is the kubelet and its manifest is in the manifest directory.
+
+    After an adoption, this means that kubeadm has rewritten the manifest, and the kubelet runs the pod again.
+    """
     return keeper.kind == KUBELET and os.path.exists(keeper.name)
 
 
 def _keeper(words: t.Sequence[str]) -> Keeper | None:
-    """The kubelet, if a manifest has all of these words."""
+    """Return the kubelet as a supervisor if a manifest, active or moved away, contains all ``words``, else ``None``.
+
+    The supervisor's ``name`` is the manifest's path in the manifest directory. Its ``problem`` is set if the kubelet is
+    down, or if the manifest cannot be moved.
+    """
     commands = map(_process.arguments, _process.every())
     kubelet = next((own for own in commands if own and os.path.basename(own[0]) == KUBELET), None)
     directory = manifest_directory(kubelet or ())
     name, moved = _manifest(directory, words), _manifest(os.path.dirname(directory), words)
     if not (name or moved):
         return None
-    path = os.path.join(directory, name or moved)  # already moved by a run that was killed
+    path = os.path.join(directory, name or moved)  # a killed run may already have moved the manifest
     problem = remedy = ""
     if kubelet is None:
         problem, remedy = "the kubelet is down, and would not stop it", "Start the kubelet: systemctl start kubelet."
@@ -63,7 +73,7 @@ def _keeper(words: t.Sequence[str]) -> Keeper | None:
 
 
 def manifest_directory(kubelet: t.Sequence[str]) -> str:
-    """The directory of the manifests, from the kubelet's command line or configuration."""
+    """Return the manifest directory from the ``kubelet`` command line or its configuration, or kubeadm's default."""
     options: dict[str, str] = {}
     for word, following in zip(kubelet, [*kubelet[1:], ""]):
         match = _OPTION.match(word)
@@ -74,18 +84,21 @@ def manifest_directory(kubelet: t.Sequence[str]) -> str:
 
 
 def moved_manifest(manifest: str) -> str:
-    """Where a manifest is kept while the kubelet is not to run its pod."""
+    """Return the path at which a manifest is kept while its pod must not run: one directory further up."""
     return os.path.join(os.path.dirname(os.path.dirname(manifest)), os.path.basename(manifest))
 
 
 def remove_manifest(manifest: str) -> None:
-    """Let the kubelet stop a pod, which takes a while. Replaces a manifest that was moved before."""
+    """Move a manifest out of the manifest directory, if it is there. The kubelet then stops the pod after a while.
+
+    A manifest that was moved earlier is replaced.
+    """
     if os.path.exists(manifest):
         _move(manifest, moved_manifest(manifest))
 
 
 def restore(manifest: str) -> None:
-    """Let the kubelet run a pod again."""
+    """Move a manifest back so that the kubelet runs its pod again, unless a manifest is already in its place."""
     if os.path.exists(moved_manifest(manifest)) and not os.path.exists(manifest):
         _move(moved_manifest(manifest), manifest)
 
@@ -97,7 +110,10 @@ def _move(source: str, target: str) -> None:
 
 
 def _manifest(directory: str, words: t.Sequence[str]) -> str:
-    """The name of the manifest with all of these words. There is no parser for YAML on every host."""
+    """Return the name of the first file in ``directory`` that contains all ``words``, or an empty string.
+
+    This is a plain text search, because not every host has a YAML parser.
+    """
     names = sorted(os.listdir(directory)) if words and os.path.isdir(directory) else []
     for name in names:
         text = "" if name.startswith(".") else read_text(os.path.join(directory, name))

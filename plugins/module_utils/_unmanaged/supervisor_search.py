@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find the keeper of an unmanaged server in a container, and check whether the server can be adopted."""
+"""Find the supervisor of an unmanaged server in a container, and check whether the server can be adopted."""
 
 from __future__ import annotations
 
@@ -34,22 +34,23 @@ _ETCD = re.compile(r"(?:^|/)etcd(?:[:@]|$)")
 
 
 def data_in_containers() -> dict[int, str]:
-    """Return the host's data directory of each server in a container, by PID. It is empty if only the container has
-    the data.
+    """Return the data directory on this host of each server that runs in a container, by PID.
+
+    The directory is an empty string if the data exists only inside the container.
     """
     return {pid: host_data_dir(pid) for pid in _process.servers() if _process.in_container(pid)}
 
 
 def kept_server(directories: t.Iterable[str]) -> int:
-    """Return the PID of the server in a container whose data is in one of the host's ``directories``, or 0."""
+    """Return the PID of the containerized server whose data directory is one of the host's ``directories``, or 0."""
     places = [os.path.realpath(path) for path in directories]
     return next((pid for pid, path in data_in_containers().items() if path and os.path.realpath(path) in places), 0)
 
 
 def keeper_of(pid: int, service: str, run: RunCommand) -> Keeper | None:
-    """Return the keeper of a running server in a container, with any problem that prevents an adoption.
+    """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
-    :param service: the name of the unit that is to take over.
+    :param service: the name of the unit that would replace the supervisor.
     """
     keeper = (
         foreign_keeper(pid) or pod_of(_process.arguments(pid)) or _container_of(pid, run) or _unsupported_keeper(pid)
@@ -61,7 +62,10 @@ def keeper_of(pid: int, service: str, run: RunCommand) -> Keeper | None:
 
 
 def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
-    """Return what a server would lose with its container, and the remedy. Both are empty if it loses nothing."""
+    """Return the problem and remedy if a server would lose its data or its clients without its container.
+
+    Both strings are empty if there is no such problem.
+    """
     if not host_data_dir(pid):
         return (
             "its data is in the container itself, and ends with it",
@@ -84,9 +88,11 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
 
 
 def idle_keeper(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:
-    """Return the keeper of a stopped server with this data. The keeper may start the server again at any time.
+    """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
-    :param service: the unit that is to take over, which may be the one that runs the container.
+    Such a supervisor may start the server again at any time.
+
+    :param service: the unit that would replace the supervisor. This unit may currently run the container.
     """
     if not os.path.isdir(os.path.join(data_dir, "member")):
         return None
@@ -97,7 +103,7 @@ def idle_keeper(data_dir: str, service: Service, run: RunCommand) -> Keeper | No
 
 
 def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand) -> Keeper | None:
-    """Add the problem that keeps the unit ``service`` from taking over from a keeper, if there is a problem."""
+    """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it."""
     if keeper is None or keeper.problem:
         return keeper
     problem = remedy = ""
@@ -111,7 +117,7 @@ def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand)
 
 
 def _can_disable_restarts(keeper: Keeper, run: RunCommand) -> bool:
-    """Return whether a container with a restart policy can be stopped for good."""
+    """Return whether a container with a restart policy can be kept from starting at the next boot."""
     if Engine(keeper.kind, run).changes_restarts():
         return True
     return run(["systemctl", "is-enabled", "--quiet", _PODMAN_RESTART])[0] != 0
@@ -124,7 +130,10 @@ def host_data_dir(pid: int) -> str:
 
 
 def _container_of(pid: int, run: RunCommand) -> Keeper | None:
-    """Return the engine and container in which a process or an ancestor of the process runs."""
+    """Return the Docker or Podman container in which a process runs, as a supervisor, or ``None``.
+
+    The result includes the published ports and any problem that prevents an adoption.
+    """
     ancestors = {pid, *_process.above(pid)}
     for engine in (Engine(name, run) for name in ENGINES):
         for container in engine.unmanaged():
@@ -148,13 +157,13 @@ def _container_of(pid: int, run: RunCommand) -> Keeper | None:
 
 
 def _keeper(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
-    """Describe a container as a keeper, with the systemd unit that Podman has noted."""
+    """Convert a container's ``inspect`` output to a supervisor, with the systemd unit from Podman's label."""
     unit = labels_of(container).get("PODMAN_SYSTEMD_UNIT", "")
     return Keeper(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
 
 
 def _unsupported_keeper(pid: int) -> Keeper:
-    """Describe any other runtime that gives a server its own root directory, such as rootless Podman or runc."""
+    """Return a supervisor that prevents an adoption, for any other runtime, such as rootless Podman or runc."""
     unit = _process.unit_of(pid)
     problem = f"it is in a container{f' of {unit}' if unit else ''} that neither Docker nor Podman of root runs"
     data = host_data_dir(pid) or "a directory of the host"
@@ -163,7 +172,7 @@ def _unsupported_keeper(pid: int) -> Keeper:
 
 
 def _container_with(data_dir: str, run: RunCommand) -> Keeper | None:
-    """Return the engine and container that last ran an etcd with this data."""
+    """Return the most recently started unmanaged etcd container that mounts this data, as a supervisor, or ``None``."""
     path = os.path.realpath(data_dir)
     for engine in (Engine(name, run) for name in ENGINES):
         containers = [
@@ -178,7 +187,7 @@ def _container_with(data_dir: str, run: RunCommand) -> Keeper | None:
 
 
 def _runs_etcd(container: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a container runs a server, maybe by a script of its image, and not a tool such as etcdctl."""
+    """Return whether a container's command or image is etcd, and the command is not etcdctl or etcdutl."""
     program, image = container["Path"], container["Config"]["Image"]
     is_tool = os.path.basename(program) in ("etcdctl", "etcdutl")
     return not is_tool and any(map(_ETCD.search, (program, image)))

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stop and restart an unmanaged server through its keeper: Docker, Podman or the kubelet.
+"""Stop and restart an unmanaged server through its supervisor: Docker, Podman or the kubelet.
 
-Such a server is adopted while it runs. In the server's turn, the keeper stops the server for good, and the instance's
-own unit takes over with the same data. If that fails, the keeper runs the server as before.
+Such a server is adopted while it is running. In the server's turn, the supervisor stops the server permanently, and the
+instance's own unit starts with the same data. If that fails, the supervisor runs the server as before.
 """
 
 from __future__ import annotations
@@ -23,28 +23,28 @@ from .._machine import process as _process
 from .._machine.waiting import Waiting
 from . import static_pods as _static_pods
 
-# The kubelet may notice a change after 20 s, and gives a server another 30 s.
+# The kubelet may take 20 s to notice a change, and then gives a server 30 s to stop.
 STOP_TIMEOUT_SECONDS = 120.0
 KUBELET_DELAY_SECONDS = 25.0
 _POLL_SECONDS = 0.1
 
 
 class KeeperDriver(t.Protocol):
-    """The operations that differ between the kinds of keepers. All methods raise ``ServiceError``."""
+    """The operations that differ between kinds of supervisors. All methods raise ``ServiceError`` on failure."""
 
     def retire(self) -> list[str]:
-        """Tell the keeper to stop the server, also for the next boot. Return notes for the user."""
+        """Ask the supervisor to stop the server and not to start it at the next boot. Return notes for the user."""
 
     def restore(self) -> None:
-        """Tell the keeper to run the server as before."""
+        """Ask the supervisor to run the server as before."""
 
     def reaction_seconds(self) -> float:
-        """Return how long the keeper may still start the server after a call of ``retire``."""
+        """Return for how long the supervisor may still start the server after a call of ``retire``."""
 
 
 @dataclasses.dataclass(frozen=True)
 class StaticPodDriver:
-    """Controls a static pod by moving its manifest."""
+    """A driver that controls a static pod by moving its manifest."""
 
     keeper: Keeper
 
@@ -61,7 +61,7 @@ class StaticPodDriver:
 
 @dataclasses.dataclass(frozen=True)
 class ContainerDriver:
-    """Controls a container of Docker or Podman. ``service`` is the unit that runs the container, if a unit does."""
+    """A driver for a Docker or Podman container. ``service`` is used if a unit runs the container."""
 
     keeper: Keeper
     engine: Engine
@@ -69,7 +69,7 @@ class ContainerDriver:
 
     def retire(self) -> list[str]:
         name, restart_policy = self.keeper.name, self.keeper.restarts
-        if not self.engine.described(name):  # its unit may have removed it
+        if not self.engine.described(name):  # the container's unit may have removed the container
             return []
         if restart_policy:
             self.engine.set_restarts(name, "no")
@@ -94,17 +94,17 @@ class ContainerDriver:
 
 
 class Keepers:
-    """Stops and restarts the server of any keeper. ``service`` is the unit that takes over."""
+    """Stop and restart operations for a server under any supervisor. ``service`` is the instance's own unit."""
 
     def __init__(self, service: Service, run: RunCommand) -> None:
         self._service = service
         self._run = run
 
     def stop(self, keeper: Keeper, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
-        """Stop a server, also for the next boot, and wait until its process has exited. Return notes for the user.
+        """Stop a server permanently, and wait until its process has exited. Return notes for the user.
 
-        :param pid: 0 for a server that is down, which its keeper might start again.
-        :param keep: is called repeatedly during the wait.
+        :param pid: the PID of the server, or 0 for a server that is down but that its supervisor might start again.
+        :param keep: a keep-alive callback, which is called repeatedly during the wait.
         :raises ServiceError: the server did not stop, and runs as before.
         """
         earliest_end = time.monotonic() + (0.0 if pid else self._driver(keeper).reaction_seconds())
@@ -122,20 +122,20 @@ class Keepers:
         return notes
 
     def pause(self, keeper: Keeper, pid: int) -> None:
-        """Stop a server, but keep its container's restart policy. A static pod can only be stopped for good."""
+        """Stop a server, but keep its container's restart policy. A static pod can only be stopped permanently."""
         if keeper.kind == _static_pods.KUBELET:
             self.stop(keeper, pid)
         else:
             Engine(keeper.kind, self._run).stop_container(keeper.name)
 
     def retire(self, keeper: Keeper) -> list[str]:
-        """Tell a keeper to stop its server for good, which may take a while. Return notes for the user."""
+        """Ask a supervisor to stop its server permanently, which may happen later. Return notes for the user."""
         return self._driver(keeper).retire()
 
     def restore(self, keeper: Keeper) -> None:
-        """Tell a keeper to run its server as before.
+        """Ask a supervisor to run its server as before.
 
-        :raises ServiceError: the keeper cannot start the server.
+        :raises ServiceError: the supervisor cannot start the server.
         """
         self._driver(keeper).restore()
 

@@ -4,9 +4,9 @@
 
 """Install the host tool, the zipapp that drains and fences members, takes snapshots and archives the WAL.
 
-The controller builds the tool (``plugin_utils/_ansible/host_tool_builder``) from the package ``_host_tool``.
-All instances with the
-same release directory share one copy. Like the releases, it stays on the host when an instance is removed.
+The controller builds the tool (``plugin_utils/_ansible/host_tool_builder``) from the package ``_host_tool``. All
+instances with the same release directory share one copy. Like the releases, the tool stays on the host when an instance
+is removed.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class ToolIdentity:
     checksum: str
 
     def satisfies(self, desired: ToolIdentity) -> bool:
-        """Return whether this tool stays in place when a run wants the ``desired`` tool."""
+        """Return whether this tool is the ``desired`` tool or has a higher version, and so need not be replaced."""
         return self == desired or self.version > desired.version
 
 
@@ -85,11 +85,11 @@ class HostTool:
 
     @property
     def is_requested(self) -> bool:
-        """Whether the controller has said which tool it wants. Modules that never install the tool are not told."""
+        """Whether the controller has passed a desired tool or checksum. Modules that never install it get neither."""
         return bool(self._archive or self._checksum)
 
     def read_installed(self) -> ToolIdentity | None:
-        """Read the identity of the installed tool. A tool that another user could have changed counts as missing."""
+        """Return the identity of the installed tool, or ``None`` if it is missing, damaged or untrusted."""
         return None if find_untrusted(self.path) else read_identity(self.path)
 
     def is_current(self) -> bool:

@@ -2,7 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Install the command ``etcd-away``, which stops a member before something other than Ansible reboots the machine.
+"""Install the command ``etcd-away``, which drains a member before something other than Ansible reboots the machine.
+
+The command consists of these files::
 
     CONFIG/away       a script that starts the host tool for this instance
     CONFIG/away.json  the options of the instance, 0600
@@ -28,8 +30,9 @@ from .installer import HostTool, is_stable_interpreter, stable_interpreter_path
 COMMAND, OPTIONS = "away", "away.json"
 LINK = "/usr/local/sbin/etcd-away"
 
-# A shell script, because fapolicyd denies Python scripts outside the directories that it trusts. To Python, the shell
-# commands are a string: the etcd-away of an instance from before the host tool runs this file with Python.
+# This is a shell script, because fapolicyd denies Python scripts outside the directories that it trusts. It is also
+# valid Python, which sees the shell commands as a string: an etcd-away from a release without the host tool runs this
+# file with Python.
 _SCRIPT = """\
 #!/bin/sh
 # Managed by quorum.etcd. Starts the host tool for this instance.
@@ -47,7 +50,7 @@ _INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
 
 
 class AwayCommand:
-    """The command of one instance, with the host tool that it starts."""
+    """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
         self.link = os.path.join(os.path.dirname(LINK), name_of(service))
@@ -58,11 +61,15 @@ class AwayCommand:
         self._tool = tool
 
     def _render(self, python: str) -> str:
+        """Return the content of the launcher script for the interpreter ``python``."""
         paths = {"python": python, "config_dir": self._config_dir, "tool": self._tool.path}
         return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
 
     def missing(self) -> bool:
-        """Return whether a part of the command is missing, outdated, or open to changes by another user."""
+        """Return whether a part of the command is missing, outdated, or open to changes by another user.
+
+        Return false if the controller has not requested a host tool, or if this user may not read the files.
+        """
         if not self._tool.is_requested:
             return False
         try:
@@ -75,7 +82,8 @@ class AwayCommand:
                 script == self._render(python)
                 and os.access(self.path, os.X_OK)
                 and is_stable_interpreter(python)
-                and {**options, **self._options} == options  # an observation does not know all options
+                # a module that only observes knows only some of the options
+                and {**options, **self._options} == options
                 and os.path.lexists(self.link)
                 and self._tool.is_current()
             )
@@ -86,7 +94,9 @@ class AwayCommand:
         return not is_current
 
     def write(self) -> None:
-        """Install the tool, then replace the script atomically, so that units find a working command at any time.
+        """Install the host tool, then write the options, the launcher script and its link on the PATH.
+
+        The script is replaced atomically and after the tool, so units find a working command at any time.
 
         :raises Refused: a directory belongs to a user other than root and the service user.
         :raises OSError: a file cannot be written.
@@ -102,18 +112,18 @@ class AwayCommand:
 
     @property
     def files(self) -> list[str]:
-        """The files of this instance's command, without another program's file that has the name of the link."""
+        """The paths of the launcher's files. The link is included only if it points to this instance's script."""
         is_own = os.path.islink(self.link) and os.readlink(self.link) == self.path
         return [*([self.link] if is_own else []), self.path, self._options_path]
 
 
 def name_of(service: str) -> str:
-    """Return the name under which the command of an instance is on the PATH."""
+    """Return the name of an instance's drain command on the PATH: ``etcd-away`` or ``etcd-away-SERVICE``."""
     return os.path.basename(LINK) + ("" if service == "etcd" else f"-{service}")
 
 
 def read_options(config_dir: str) -> dict[str, t.Any]:
-    """Read the options of an instance, which have the names of those of the module ``server``.
+    """Return the options in an instance's ``away.json``. They are named like the options of the module ``server``.
 
     :raises OSError: the file cannot be read.
     :raises ValueError: the file is not valid JSON.

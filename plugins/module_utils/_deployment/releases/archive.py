@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Unpack, pack and verify the archives of releases, in directories that appear complete or not at all."""
+"""Unpack, pack and verify release archives, and move a release directory into place atomically."""
 
 from __future__ import annotations
 
@@ -21,29 +21,37 @@ import zlib
 from ..._core.errors import ReleaseError
 from ..._machine.files import existing_directory, held, sync
 
-# --- Directories that appear complete or not at all, also if a run is killed ---
+# --- Directories that appear complete or not at all, even if a run is killed ---
 
 FOR_ALL = 0o755
 
 
 def lock_path(dest: str) -> str:
-    """The lock file: several members on one machine may install the same release at the same time."""
+    """Return the path of the lock file for installing into ``dest``.
+
+    Several members on one machine may install the same release at the same time.
+    """
     return os.path.join(os.path.dirname(dest), f".{os.path.basename(dest)}.lock")
 
 
 def scratch_directory(dest: str) -> tempfile.TemporaryDirectory[str]:
-    """A temporary directory on the same file system as ``dest``."""
+    """Create a hidden temporary directory next to ``dest``, so that it is on the same file system."""
     return tempfile.TemporaryDirectory(prefix=f".{os.path.basename(dest)}.", suffix=".tmp", dir=os.path.dirname(dest))
 
 
 def stale_directories(dest: str) -> list[str]:
-    """Temporary directories of interrupted runs. Only valid with the lock, as its holder has one, too."""
+    """Return the paths of the scratch directories for ``dest``.
+
+    They are only certain to be left over from interrupted runs while the caller holds the lock, because a running
+    installation also has such a directory.
+    """
     name = re.compile(rf"\.{re.escape(os.path.basename(dest))}\.[a-z0-9_]{{8}}\.tmp\Z")
     with os.scandir(os.path.dirname(dest)) as entries:
         return [entry.path for entry in entries if name.match(entry.name) and entry.is_dir(follow_symlinks=False)]
 
 
 def remove_all(paths: t.Iterable[str]) -> None:
+    """Remove directories with their content, and ignore errors."""
     for path in paths:
         shutil.rmtree(path, ignore_errors=True)
 
@@ -57,7 +65,12 @@ def remove_stale(dest: str) -> None:
 
 
 def publish(staged: str, dest: str, previous: str) -> None:
-    """Move the complete directory into place. Processes of a replaced release keep their deleted files open."""
+    """Sync the directory ``staged`` and rename it to ``dest``.
+
+    An existing ``dest`` is first renamed to ``previous``.
+
+    Processes that run a replaced release are not affected, because they keep its files open.
+    """
     for name in os.listdir(staged):
         sync(os.path.join(staged, name))
     sync(staged)
@@ -79,7 +92,7 @@ _FULL = re.compile(r"no space left on device|disk quota exceeded", re.IGNORECASE
 
 
 class DiskSpace(t.NamedTuple):
-    """The free space of a directory's file system, and the most that an installation needs there, in bytes."""
+    """The free space in the file system of ``path``, and the most space that an installation needs, in bytes."""
 
     path: str
     free: int
@@ -90,13 +103,13 @@ class DiskSpace(t.NamedTuple):
 
 
 def disk_space(path: str, *, needed: int) -> DiskSpace:
-    """The space in the file system of ``path``, which need not exist yet."""
+    """Return the free space in the file system of ``path``, which need not exist yet, along with ``needed``."""
     path = existing_directory(path)
     return DiskSpace(path, shutil.disk_usage(path).free, needed)
 
 
 def is_full(problem: str) -> bool:
-    """Whether an error message means that a file system is full."""
+    """Return whether an error message reports a full file system or an exceeded quota."""
     return _FULL.search(problem) is not None
 
 
@@ -109,9 +122,9 @@ _UNPACK_FAULTS = (tarfile.TarError, EOFError, zlib.error, OSError, ValueError)
 
 
 def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[str, str]:
-    """Extract the files ``TOP/NAME`` of a ``.tar.gz`` into the new directory ``into``. Returns their paths by name.
+    """Extract the files ``TOP/NAME`` of a ``.tar.gz`` into the new directory ``into``, and return their paths by name.
 
-    Ignores all other members, and the paths, links, owners and modes in the archive.
+    All other entries are ignored, and so are the owners and modes in the archive.
 
     :raises ReleaseError: the archive is corrupt, or a file is missing, duplicate, not a regular file or too large.
     """
@@ -144,7 +157,10 @@ def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[st
 
 
 def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
-    """Create an archive like upstream's. The same programs always result in the same bytes."""
+    """Create a ``.tar.gz`` with upstream's layout, from ``files``, a mapping of names to paths.
+
+    The archive is reproducible: the same binaries always result in the same bytes.
+    """
     with open(archive, "wb") as raw, gzip.GzipFile("", "wb", 6, raw, mtime=0) as packed, tarfile.open(
         fileobj=packed, mode="w", format=tarfile.GNU_FORMAT
     ) as tar:
@@ -158,13 +174,17 @@ def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
 
 
 def verify(archive: str, checksum: str) -> None:
-    """:raises ReleaseError: the archive's sha256 does not match."""
+    """Verify the SHA-256 checksum of an archive.
+
+    :raises ReleaseError: the checksum does not match.
+    """
     got = sha256_of(archive)
     if got != checksum:
         raise ReleaseError(f"{os.path.basename(archive)} has the sha256 {got}, expected {checksum}")
 
 
 def sha256_of(path: str) -> str:
+    """Return the hexadecimal SHA-256 checksum of a file."""
     digest = hashlib.sha256()
     with open(path, "rb") as file:
         for data in iter(functools.partial(file.read, _CHUNK), b""):

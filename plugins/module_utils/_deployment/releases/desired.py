@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The desired release, from a module's options."""
+"""Parse and validate the module options that describe the desired release and its sources."""
 
 from __future__ import annotations
 
@@ -19,17 +19,18 @@ from ..._core.errors import InvalidInput, QuorumError
 from ..._core.version import Version
 from .archive import SHA256
 
-# --- Sources on the controller, ``controller:///srv/etcd`` ---
-#
-# A module that needs one ends with ``OnController``. Its action plugin then copies the file, and runs the module
-# again.
+# --- Sources on the controller, such as controller:///srv/etcd ---
 
 SCHEME = "controller"
-SUMS = "SHA256SUMS"  # the checksums beside an archive
+SUMS = "SHA256SUMS"  # the file of checksums next to an archive
 
 
 class OnController(QuorumError):
-    """The next source is on the controller. It is a file, or a directory that may have one of the ``names``."""
+    """The next source to try is on the controller.
+
+    When a module fails with this error, its action plugin copies the file to the host and runs the module again. The
+    source is a file, or a directory that may contain a file with one of the ``names``.
+    """
 
     def __init__(self, source: str, names: t.Sequence[str] = ()) -> None:
         wanted = {"source": source, "names": list(names)}
@@ -37,7 +38,7 @@ class OnController(QuorumError):
 
 
 class Attempt(t.NamedTuple):
-    """A source that was tried. ``source`` has no user name and password."""
+    """A source that was tried, without any user name or password in its URL. ``reason`` is why it failed."""
 
     source: str
     ok: bool
@@ -48,7 +49,7 @@ def is_on_controller(source: str) -> bool:
     return source.startswith(f"{SCHEME}://")
 
 
-# --- The desired release, from a module's options ---
+# --- The desired release ---
 
 UPSTREAM = ("https://github.com/etcd-io/etcd/releases/download", "https://storage.googleapis.com/etcd")
 GO = "go"
@@ -57,16 +58,16 @@ _ARCHES = {"x86_64": "amd64", "aarch64": "arm64", "i386": "386", "i486": "386", 
 _ARCH = re.compile(r"[a-z0-9]+\Z")
 
 Checksums = t.Mapping[str, t.Mapping[str, str]]
-"""sha256 in hex by version and architecture."""
+"""Hexadecimal SHA-256 checksums by version and architecture."""
 
 
 @dataclasses.dataclass(frozen=True)
 class DesiredRelease:
     """The desired release and its sources.
 
-    ``sources`` are tried in order: base URLs with the layout of upstream's releases, or ``go``. ``cache`` is a
-    directory of archives that is tried first, empty for none. ``runs_here``: this machine can execute programs for
-    ``arch``.
+    ``sources`` are tried in order. Each source is a base URL with the layout of upstream's releases, or ``go``.
+    ``cache`` is a directory of archives that is tried first, or empty for no cache. ``runs_here`` is true if this
+    machine can execute binaries for ``arch``.
     """
 
     version: Version
@@ -79,22 +80,25 @@ class DesiredRelease:
 
 
 def programs(version: Version) -> tuple[str, ...]:
-    """The programs of a release. ``etcdutl`` was added in 3.5."""
+    """Return the names of the binaries in a release. ``etcdutl`` was added in 3.5."""
     return ("etcd", "etcdctl", "etcdutl") if version >= Version(3, 5, 0) else ("etcd", "etcdctl")
 
 
 def arch_of(machine: str) -> str:
-    """Upstream's name for an architecture of ``uname -m``: ``amd64`` for ``x86_64``."""
+    """Convert an architecture name from ``uname -m`` to upstream's name, such as ``x86_64`` to ``amd64``."""
     return _ARCHES.get(machine, machine)
 
 
 def top_of(version: Version, arch: str) -> str:
-    """The name of a release's archive without ``.tar.gz``, and of the directory in it."""
+    """Return ``etcd-vVERSION-linux-ARCH``, the base name of a release's archive and of its top directory."""
     return f"etcd-v{version}-linux-{arch}"
 
 
 def passwords(sources: t.Iterable[str]) -> set[str]:
-    """The passwords in the sources' URLs, to be masked in any output; there alone, as a path may have the same word."""
+    """Return the strings to mask in any output, so that the passwords in the sources' URLs stay secret.
+
+    Each string has the form ``:PASSWORD@``, so that the same word is not masked elsewhere, for example in a path.
+    """
     parts = map(password_of, sources)
     return {f":{word}@" for password in parts if password for word in (password, urllib.parse.unquote(password))}
 
@@ -109,9 +113,9 @@ def desired_release(
     arch: str = "",
     cache: str = "",
 ) -> DesiredRelease:
-    """Parse the options. ``machine`` is the output of ``uname -m``.
+    """Validate the module's options and return the desired release. ``machine`` is the output of ``uname -m``.
 
-    :raises InvalidInput: lists all problems at once.
+    :raises InvalidInput: an option is not valid. The message lists all problems.
     """
     errors: list[str] = []
     parsed = Version.parse_or_none(version)
@@ -148,6 +152,7 @@ def desired_release(
 
 
 def _is_url(source: str) -> bool:
+    """Return whether a source is an HTTP or HTTPS URL, or a ``file`` or ``controller`` URL with an absolute path."""
     with contextlib.suppress(ValueError):
         parts = urllib.parse.urlsplit(source)
         if parts.scheme in ("file", SCHEME):
@@ -156,7 +161,7 @@ def _is_url(source: str) -> bool:
 
 
 def _parse_checksums(checksums: t.Mapping[str, t.Any]) -> tuple[dict[str, dict[str, str]], list[str]]:
-    """Normalize the checksums. Returns them and a list of problems."""
+    """Return the checksums as lowercase digits without a ``sha256:`` prefix, and a list of error messages."""
     result: dict[str, dict[str, str]] = {}
     errors: list[str] = []
     for version, arches in checksums.items():

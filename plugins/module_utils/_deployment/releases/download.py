@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fetch files by URL, in a limited time even if a source hangs.
+"""Fetch files by URL, with a timeout that holds even if a source hangs.
 
-A module that only observes releases does not import this HTTP client.
+This HTTP client is separate so that modules that only observe releases need not import it.
 """
 
 from __future__ import annotations
@@ -32,10 +32,11 @@ _FAULTS = (OSError, ValueError, http.client.HTTPException, UrlsError)
 
 
 class UrlFetcher:
-    """Reads ``http``, ``https`` and ``file`` URLs.
+    """A reader for ``http``, ``https`` and ``file`` URLs.
 
-    ``timeout`` (seconds) applies to the time until an answer begins, including name resolution, all addresses, TLS and
-    redirects, and then to each wait for more data. A download that progresses may take longer.
+    ``timeout`` is in seconds. It limits the total time until a response begins, including name resolution, all
+    addresses, TLS and redirects. It then limits each wait for more data, so a download that makes progress may take
+    longer.
 
     :raises InvalidInput: the timeout is not greater than 0.
     """
@@ -45,10 +46,10 @@ class UrlFetcher:
         self._timeout = timeout
 
     def read(self, url: str, *, limit: int) -> bytes:
-        """Read a small file.
+        """Return the content of a file of up to ``limit`` bytes.
 
-        :raises ReleaseError: its message completes a sentence that begins with the source's name.
-            ``details["missing"]`` is true if the source has no such file.
+        :raises ReleaseError: the file cannot be fetched. The message completes a sentence that begins with the source's
+            name. ``details["missing"]`` is true if the source has no such file.
         """
         parts: list[bytes] = []
         self._stream(url, limit=limit, write=parts.append)
@@ -74,11 +75,13 @@ class UrlFetcher:
         answer.close()
 
     def _stream(self, url: str, *, limit: int, write: t.Callable[[bytes], t.Any]) -> None:
+        """Pass the content of a URL to ``write`` in chunks. Fail if it is truncated or exceeds ``limit`` bytes."""
         got = 0
         try:
             answer, length = self._open(url)
             with answer:
-                # What has arrived, as ``read`` would wait for a full chunk and exceed the timeout.
+                # read1 returns the data that has arrived, whereas read would wait for a full chunk and exceed the
+                # timeout.
                 for data in iter(lambda: answer.read1(_CHUNK), b""):
                     got += len(data)
                     if got > limit:
@@ -90,16 +93,17 @@ class UrlFetcher:
             raise ReleaseError(f"ended after {got} of {length} bytes")
 
     def _open(self, url: str, headers: dict[str, str] | None = None) -> tuple[t.Any, int | None]:
+        """Open a URL, and return the response and its length in bytes, or ``None`` if the length is unknown."""
         parts = urllib.parse.urlsplit(url)
         if parts.scheme == "file":
             return _open_file(urllib.parse.unquote(parts.path))
-        # Name resolution has no timeout, and a name may have many addresses, so the whole needs one.
+        # Name resolution has no timeout, and a name may have many addresses, so the whole call is limited.
         answer = within(self._timeout, lambda: self._follow_redirects(url, headers))
         length = answer.headers.get("Content-Length")
         return answer, int(length) if length and length.isdigit() else None
 
     def _follow_redirects(self, url: str, headers: dict[str, str] | None) -> t.Any:
-        """Open a URL. ``open_url`` itself would follow a redirect from https to http."""
+        """Open a URL and follow safe redirects. ``open_url`` itself would follow a redirect from https to http."""
         for _redirect in range(_MAX_REDIRECTS):
             try:
                 return open_url(
@@ -118,6 +122,7 @@ class UrlFetcher:
         raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
     def _failed(self, error: BaseException) -> ReleaseError:
+        """Convert an HTTP, network or file error to a ``ReleaseError`` as described for ``read``."""
         if isinstance(error, urllib.error.HTTPError):
             error.close()
             missing, challenge = error.code in (404, 410), error.headers.get("WWW-Authenticate", "")
@@ -132,7 +137,7 @@ class UrlFetcher:
 
 
 def redirect_target(url: str, location: str) -> str:
-    """Return the URL that a redirect leads to. It has the login of ``url`` only if it is on the same server.
+    """Return the URL that a redirect leads to. The credentials in ``url`` are kept only for the same server.
 
     :raises ReleaseError: the redirect leads from https to http, or to another kind of URL.
     """
@@ -147,7 +152,7 @@ def redirect_target(url: str, location: str) -> str:
 
 
 def _open_file(path: str) -> tuple[t.BinaryIO, int]:
-    """Open a regular file. A pipe or device could block forever."""
+    """Open a regular file, and return it with its size. Reject pipes and devices, which could block forever."""
     status = os.stat(path)
     if not stat.S_ISREG(status.st_mode):
         raise OSError("not a regular file")

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build etcd's programs from the Go module proxy, with an installed or a downloaded Go.
+"""Build etcd's binaries from the Go module proxy, with an installed or a downloaded Go toolchain.
 
-Go verifies modules with its checksum database. A downloaded toolchain is verified by the hash that is pinned here.
+Go verifies modules against its checksum database. A downloaded toolchain is verified against the hash that is pinned
+here.
 """
 
 from __future__ import annotations
@@ -43,10 +44,10 @@ TOOLCHAIN_HASHES = {
     "amd64": "h1:5VAGHlY8yl8pTPVSNIez3SNMy6fWabs+QMR25f3oMT0=",
     "arm64": "h1:TuAzKmE5TqYnXpnhgY3GtBJCVg4AfNDA/K1gLyX5Hig=",
 }
-"""Hashes from Go's checksum database. They are over the files, not over the zip."""
+"""Hashes from Go's checksum database. They cover the files in the zip archive, not the archive itself."""
 
 _UPSTREAM_PROXY = "https://proxy.golang.org"
-# The first Go that downloads a newer one if a module requires it.
+# The first Go version that downloads a newer toolchain by itself if a module requires that.
 _SWITCHES = Version(1, 21, 0)
 _GO_LINE = re.compile(r"^go (\d+)\.(\d+)(?:\.(\d+))?", re.MULTILINE)
 _GO_VERSION = re.compile(r"\bgo(\d+)\.(\d+)(?:\.(\d+))?")
@@ -57,7 +58,7 @@ _CHUNK = 1 << 20
 
 
 class _Go(t.NamedTuple):
-    """A ``go`` program."""
+    """The path and version of a ``go`` binary."""
 
     path: str
     version: Version
@@ -65,11 +66,11 @@ class _Go(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class GoBuilder:
-    """Builds releases with Go.
+    """A ``Builder`` that compiles releases with Go.
 
-    ``run`` may raise ``OSError`` for a program that cannot be executed. ``environ`` is the present environment, of
+    ``run`` may raise ``OSError`` for a binary that cannot be executed. ``environ`` is the current environment, from
     which ``GOPROXY``, ``PATH`` and ``HOME`` are used. ``machine`` is the output of ``uname -m``. ``cache`` is a
-    directory for downloaded toolchains, empty for none.
+    directory for downloaded toolchains, or empty to cache nothing.
     """
 
     run: RunCommand
@@ -79,10 +80,10 @@ class GoBuilder:
     cache: str = ""
 
     def __call__(self, version: Version, arch: str, workdir: str) -> dict[str, str]:
-        """Build ``etcd``, ``etcdctl`` and ``etcdutl`` in ``workdir``. Returns their paths by name.
+        """Build ``etcd``, ``etcdctl`` and ``etcdutl`` in ``workdir``, and return their paths by name.
 
-        Takes several minutes and up to 2 GB of disk space. Without a ``workdir``, only checks whether the module
-        proxies have this version.
+        A build takes several minutes and up to 2 GB of disk space. If ``workdir`` is empty, only check that a module
+        proxy has this version, and return an empty dictionary.
 
         :raises ReleaseError: the build is not possible, or failed.
         """
@@ -107,12 +108,12 @@ class GoBuilder:
             "GOFLAGS": "-mod=mod -modcacherw",
             "GOOS": "linux",
             "GOPROXY": ",".join(proxies),
-            # Go moves programs out of there, and with SELinux they keep the label of that directory.
+            # Go moves the binaries out of this directory, and with SELinux they keep its label.
             "GOTMPDIR": workdir,
             "GOTOOLCHAIN": "auto",
             "GOWORK": "off",
         }
-        if go != installed or not self.environ.get("HOME"):  # the caches of an installed one are used
+        if go != installed or not self.environ.get("HOME"):  # an installed Go uses its own caches
             environ["GOPATH"] = os.path.join(workdir, "gopath")
             environ["GOMODCACHE"] = os.path.join(workdir, "gopath", "mod")
             environ["GOCACHE"] = os.path.join(workdir, "gocache")
@@ -125,13 +126,14 @@ class GoBuilder:
         return {name: os.path.join(out, name) for name in PACKAGES}
 
     def _execute(self, args: list[str], *, cwd: str, environ: dict[str, str]) -> tuple[int, str, str]:
+        """Run a command and return its exit code, stdout and stderr. The code is 127 if it cannot be executed."""
         try:
             return self.run(args, cwd=cwd, environ_update=environ)
         except OSError as error:
             return 127, "", f"{args[0]}: {error.strerror or error}"
 
     def _installed(self, workdir: str) -> _Go | None:
-        """The newest Go on this machine."""
+        """Return the newest Go that is installed on this machine, or ``None``."""
         toolchains: list[_Go] = []
         on_path = shutil.which("go", path=self.environ.get("PATH", os.defpath))
         for path in dict.fromkeys(filter(None, (on_path, *_USUAL_PLACES))):
@@ -144,7 +146,10 @@ class GoBuilder:
         return max(toolchains, key=operator.attrgetter("version"), default=None)
 
     def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
-        """The URLs in ``GOPROXY``, from the environment, else from Go's settings, else Go's default."""
+        """Return the module proxy URLs in ``GOPROXY``, taken from the environment, Go's settings or Go's default.
+
+        :raises ReleaseError: the setting contains no proxy.
+        """
         setting = self.environ.get("GOPROXY", "")
         if not setting and installed is not None:
             rc, out, _err = self._execute([installed.path, "env", "GOPROXY"], cwd=workdir, environ={})
@@ -162,7 +167,12 @@ class GoBuilder:
         return urls
 
     def _find_version(self, version: Version, proxies: list[str]) -> tuple[list[str], Version]:
-        """The proxies, beginning with the first that has this version, and the version of Go that it needs."""
+        """Find the first proxy that has this etcd version.
+
+        Return the list of proxies from that proxy on, and the Go version that the build needs.
+
+        :raises ReleaseError: no proxy has the version.
+        """
         reasons: list[str] = []
         for number, proxy in enumerate(proxies):
             try:
@@ -179,7 +189,11 @@ class GoBuilder:
         raise ReleaseError(f"no module proxy provides etcd {version}: {', '.join(reasons)}")
 
     def _choose_go(self, installed: _Go | None, needs: Version, proxies: list[str], workdir: str) -> _Go:
-        """The Go to use: an installed one that is new enough, a downloaded one, or one that upgrades itself."""
+        """Return the Go to build with, and download the pinned toolchain if necessary.
+
+        An installed Go that is new enough is preferred, then the pinned toolchain. If that toolchain is too old or
+        unavailable, an installed Go that can download a newer toolchain by itself is used.
+        """
         if installed is not None and installed.version >= needs:
             return installed
         switches = installed is not None and installed.version >= _SWITCHES
@@ -198,7 +212,7 @@ class GoBuilder:
             raise
 
     def _fetch_toolchain(self, proxies: list[str], workdir: str) -> str:
-        """Download and unpack the pinned toolchain. Returns the path of its ``go``."""
+        """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary."""
         name = f"v0.0.1-go{TOOLCHAIN}.linux-{arch_of(self.machine)}"
         root = os.path.join(workdir, "toolchain")
         cached = os.path.join(self.cache, GO, f"{name}.zip") if self.cache else ""
@@ -223,6 +237,7 @@ class GoBuilder:
         raise ReleaseError(f"Go {TOOLCHAIN} cannot be downloaded: {', '.join(reasons)}")
 
     def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
+        """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary."""
         got = unpack_module(archive, root, f"golang.org/toolchain@{name}/")
         if got != TOOLCHAIN_HASHES[arch_of(self.machine)]:
             raise ReleaseError(f"{name}.zip has the hash {got}, expected {TOOLCHAIN_HASHES[arch_of(self.machine)]}")
@@ -231,11 +246,11 @@ class GoBuilder:
 
 
 def unpack_module(archive: str, root: str, prefix: str) -> str:
-    """Unpack a module's zip into the new directory ``root``, without the ``prefix`` of its names. Returns its hash.
+    """Unpack a Go module's zip into the new directory ``root``, stripping ``prefix``, and return the module's hash.
 
-    The hash is that of ``go.sum``: ``h1:`` and the base64 of a sha256 over the sorted lines ``SHA256  NAME``.
+    The hash has the format of ``go.sum``: ``h1:`` and the Base64 of a SHA-256 over the sorted lines ``SHA256  NAME``.
 
-    :raises ReleaseError: the zip is corrupt, or a path in it is not valid.
+    :raises ReleaseError: the zip is corrupt, or contains an invalid path.
     """
     lines: list[tuple[str, str]] = []
     try:
@@ -259,7 +274,7 @@ def unpack_module(archive: str, root: str, prefix: str) -> str:
 
 
 def _make_usable(root: str) -> None:
-    """Set modes and restore ``go.mod`` files, as Go does for downloaded toolchains."""
+    """Make the binaries of an unpacked toolchain executable and restore its ``go.mod`` files, as Go itself does."""
     for folder, _folders, files in os.walk(root):
         inside = os.path.relpath(folder, root).split(os.sep)
         runs = inside[0] == "bin" or inside[:2] == ["pkg", "tool"]
@@ -272,7 +287,7 @@ def _make_usable(root: str) -> None:
 
 
 def _cache_toolchain(archive: str, cached: str) -> None:
-    """Cache the toolchain, if possible. It is verified again when used."""
+    """Copy a toolchain archive into the cache, and ignore errors. A cached archive is verified again before use."""
     with contextlib.suppress(OSError):
         os.makedirs(os.path.dirname(cached), exist_ok=True)
         shutil.copyfile(archive, f"{cached}.new")
@@ -280,12 +295,12 @@ def _cache_toolchain(archive: str, cached: str) -> None:
 
 
 def _version_in(match: t.Match[str]) -> Version:
-    """A version of Go, which may have no patch number."""
+    """Convert a regular expression match of a Go version to a ``Version``. A missing patch number becomes 0."""
     return Version(*map(int, match.groups(default="0")))
 
 
 def _last_lines(text: str, proxies: t.Iterable[str]) -> str:
-    """The last lines of Go's output, without passwords of the proxies."""
+    """Return the last three lines of Go's output as one line, without the credentials of the proxies."""
     for proxy in proxies:
         secret = urllib.parse.urlsplit(proxy).netloc.rpartition("@")[0]
         if secret:

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A container image in an engine: from the first source that gives the right one."""
+"""Install a container image into an engine, from the first source that passes verification.
+
+The image is tagged with the desired name only after it has been verified, so that name never stays on a wrong or
+incomplete image.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +27,7 @@ from .desired import SCHEME, Attempt, OnController, is_on_controller
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
 
-# --- Check whether a registry has an image, without pulling it ---
-#
-# Not every engine has a command for this. Pulling is left to the engine, which has logins, mirrors and certificates.
+# --- Checking whether a registry has an image, without pulling it ---
 
 _MANIFESTS = ("vnd.oci.image.index.v1", "vnd.oci.image.manifest.v1", "vnd.docker.distribution.manifest.list.v2")
 _ACCEPTS = ", ".join(f"application/{kind}+json" for kind in (*_MANIFESTS, "vnd.docker.distribution.manifest.v2"))
@@ -34,10 +36,13 @@ _TOKEN_LIMIT = 1 << 20
 
 
 def lacks(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool:
-    """Whether the registry reports that it does not have the image.
+    """Return whether the image registry reports that it does not have the image.
 
-    Also false if only the engine could tell, because the registry needs a login or cannot be reached.
-    ``insecure``: the registry has no TLS.
+    Return false if the answer is unknown, because the registry needs a login or cannot be reached. The registry is
+    asked directly, because not every engine has a command for this. Pulling is left to the engine, which has the
+    logins, mirrors and certificates.
+
+    :param insecure: connect without TLS.
     """
     path = image.repository.partition("/")[2]
     scheme, host = "http" if insecure else "https", _HOSTS.get(image.registry, image.registry)
@@ -59,25 +64,23 @@ def lacks(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> b
 
 
 def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
-    """Get the token that registries require even for public images, as their ``WWW-Authenticate`` header describes."""
+    """Request the token that registries require even for public images, following a ``WWW-Authenticate`` header."""
     options = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
     query = urllib.parse.urlencode({key: options[key] for key in ("service", "scope") if key in options})
     answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_TOKEN_LIMIT))
     return str(answer.get("token") or answer["access_token"])
 
 
-# --- A container image in an engine: from the first source that gives the right one ---
-#
-# An image gets its name last, once its content is verified: no wrong or incomplete image ever has it.
+# --- Installing an image ---
 
 _CERTIFICATES = {"docker": "/etc/docker/certs.d", "podman": "/etc/containers/certs.d"}
 _CA_FILE = "quorum-etcd.crt"
-_SPACE = 150 * 10**6  # its layers, packed and unpacked
+_SPACE = 150 * 10**6  # for the layers of an image, both compressed and unpacked
 
 
 @dataclasses.dataclass(frozen=True)
 class RegistrySettings:
-    """The settings of a registry. ``ca`` is its authority's certificate (PEM) or a path; ``insecure``: without TLS."""
+    """The settings of an image registry. ``ca`` is its CA certificate, as PEM or a path. ``insecure`` turns TLS off."""
 
     ca: str = ""
     insecure: bool = False
@@ -85,9 +88,10 @@ class RegistrySettings:
 
 @dataclasses.dataclass(frozen=True)
 class DesiredImage:
-    """The desired image. ``sources`` are image names and paths of archives; ``timeout`` is for each, in seconds.
+    """The desired image and its sources.
 
-    ``version`` is the one that its etcd must report, empty for any.
+    ``sources`` are image names and paths of archives, and ``timeout`` is the limit in seconds for each source.
+    ``version`` is the version that the image's etcd must report, or empty to accept any version.
     """
 
     name: ImageName
@@ -99,9 +103,10 @@ class DesiredImage:
 
 @dataclasses.dataclass(frozen=True)
 class InstallResult:
-    """``before`` and ``after`` are image IDs, empty if there is no such image. In check mode ``after`` may be empty.
+    """The result of ``ensure``.
 
-    ``source`` is the one that provided the image, or in check mode would.
+    ``before`` and ``after`` are image IDs, and are empty if there is no such image. ``after`` is also empty if check
+    mode would install the image. ``source`` is the source that provided the image, or would provide it in check mode.
     """
 
     changed: bool
@@ -112,7 +117,7 @@ class InstallResult:
 
 
 class _Failed(Exception):
-    """A source failed. The message completes a sentence that begins with its name."""
+    """The failure of one source. The message completes a sentence that begins with the name of the source."""
 
 
 def desired_image(
@@ -123,9 +128,9 @@ def desired_image(
     version: str = "",
     timeout: float = 300.0,
 ) -> DesiredImage:
-    """Parse the options. The default source is the image's name.
+    """Validate the module's options and return the desired image. The default source is the image's name.
 
-    :raises InvalidInput: lists all problems at once.
+    :raises InvalidInput: an option is not valid. The message lists all problems.
     """
     errors: list[str] = []
     parsed: ImageName | None = None
@@ -156,14 +161,16 @@ def desired_image(
         errors.append(f"timeout: must be greater than 0, not {timeout:g}.")
     if errors or parsed is None:
         raise InvalidInput(" ".join(errors), remedy="See the module's documentation for valid values.")
-    number = re.sub(r"\Av(?=\d)", "", version)  # as in tags; etcd reports its version without the letter
+    number = re.sub(r"\Av(?=\d)", "", version)  # tags start with "v", but etcd reports its version without it
     return DesiredImage(parsed, tuple(parsed_sources), parsed_registries, number, timeout)
 
 
 def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_mode: bool = False) -> InstallResult:
-    """Pull or load the image unless the engine has it. In check mode, ``fetcher`` only checks the sources.
+    """Pull or load the desired image, unless the engine already has an image of that name that passes verification.
 
-    :raises ReleaseError: all sources failed, with the reasons in ``details["attempts"]``, or there is no engine.
+    In check mode, nothing is installed, and ``fetcher`` only checks whether the sources have the image.
+
+    :raises ReleaseError: the engine is not installed, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
     :raises ServiceError: the engine does not answer.
     """
@@ -202,13 +209,14 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
 
 
 def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> str:
+    """Load or pull the image from one source, verify it, and tag it with the desired name. Return the image ID."""
     name = str(desired.name)
     before = engine.image_id(name)
     image = _load(source, desired, engine) if isinstance(source, str) else _pull(source, desired, engine)
     try:
         _verify(image, desired, engine)
     except _Failed:
-        if not before and engine.image_id(name):  # as it is called in the archive or registry
+        if not before and engine.image_id(name):  # the rejected image arrived under the desired name
             engine.call("image", "rm", desired.name.tagged)
         raise
     _tag(image, desired.name, engine)
@@ -216,7 +224,10 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
 
 
 def _find(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
-    """Check that a source may have the image. Returns an empty ID."""
+    """Raise ``_Failed`` if a source certainly lacks the image.
+
+    Otherwise return an empty string, as the ID is unknown.
+    """
     if isinstance(source, str):
         if not os.path.isfile(source):
             raise _Failed("does not exist")
@@ -228,11 +239,15 @@ def _find(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -
 
 
 def _pinned(source: ImageName, desired: DesiredImage) -> ImageName:
+    """Return the source's image name with the digest of the desired image, unless the source has its own digest."""
     return source if source.digest else source._replace(digest=desired.name.digest)
 
 
 def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[int, str, str]:
-    """Call the engine with the timeout for sources. If it times out, the next source may still work."""
+    """Call the engine with the timeout for one source.
+
+    A timeout raises ``_Failed``, so that the next source is tried.
+    """
     try:
         return engine.call(*words, timeout=desired.timeout)
     except ServiceError as error:
@@ -240,7 +255,7 @@ def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[in
 
 
 def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
-    """Load an archive as created by ``docker save``. Returns the image's ID."""
+    """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image."""
     if not os.path.isfile(path):
         raise _Failed("does not exist")
     code, out, problem = _call_engine(desired, engine, "load", f"--input={path}")
@@ -254,6 +269,7 @@ def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
+    """Install the registry's CA certificate if one is configured, pull the image, and return the image ID."""
     source = _pinned(source, desired)
     registry = desired.registries.get(source.registry, RegistrySettings())
     if registry.ca:
@@ -269,6 +285,7 @@ def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
+    """Return the reason for a failed pull, with advice if Docker rejects a registry that has no TLS."""
     text = _reason_in(problem)
     if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:
         how = f'"insecure-registries": ["{source.registry}"] in /etc/docker/daemon.json, then systemctl reload docker'
@@ -278,7 +295,7 @@ def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, e
 
 
 def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
-    """Verify an image before it gets its name."""
+    """Raise ``_Failed`` unless the image has the desired digest and etcd version, where these are specified."""
     if desired.name.digest and desired.name.digest not in engine.digests(image):
         raise _Failed(f"does not have the digest {desired.name.digest}")
     if not desired.version:
@@ -297,7 +314,9 @@ def _tag(image: str, name: ImageName, engine: Engine) -> None:
 
 
 def trust(registry: str, ca: str, directory: str) -> None:
-    """Install a registry's certificate authority for an engine, which reads it for each pull.
+    """Install the CA certificate of an image registry in an engine's certificate ``directory``.
+
+    The engine reads that directory for each pull. ``ca`` is PEM content or the path of a file.
 
     :raises ReleaseError: the certificate cannot be read or written.
     """
@@ -307,7 +326,7 @@ def trust(registry: str, ca: str, directory: str) -> None:
             with open(ca, encoding="ascii") as stream:
                 ca = stream.read()
         text = ca.rstrip("\n") + "\n"
-        text.encode("ascii")  # fail now, as reading it again would
+        text.encode("ascii")  # reject non-ASCII content now, as reading it from a file would
     except (OSError, UnicodeError) as error:
         raise ReleaseError(
             f"The certificate authority of {registry} cannot be installed: {error}.",
@@ -320,7 +339,7 @@ def trust(registry: str, ca: str, directory: str) -> None:
 
 
 def _reason_in(text: str) -> str:
-    """The reason in an engine's output: its last line without prefix, or the line about a full disk."""
+    """Return the line of an engine's output about a full disk, or else the last line, without its error prefix."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     last = next(filter(is_full, lines), lines[-1] if lines else "no reason given")
     return re.sub(r"^(Error: |Error response from daemon: )+", "", last).rstrip(".,")

@@ -41,7 +41,7 @@ if t.TYPE_CHECKING:
     from .download import UrlFetcher
 
 MANIFEST = "release.json"
-# For an archive and the programs from it; for a build with its toolchain, modules and cache.
+# Disk space for an archive and its unpacked binaries, and for a build with its toolchain, modules and cache.
 _SPACE_TO_UNPACK = 90 * 10**6
 _SPACE_TO_BUILD = 2 * 10**9
 _READ_AND_RUN = 0o555
@@ -49,7 +49,11 @@ _READ_AND_RUN = 0o555
 
 @dataclasses.dataclass(frozen=True)
 class Release:
-    """An installed release. ``checksum`` is the sha256 of its archive, empty if it was built without one."""
+    """The manifest of an installed release.
+
+    ``checksum`` is the SHA-256 of the archive, or empty if the release was built without an archive. ``files`` maps the
+    name of each binary to its SHA-256.
+    """
 
     version: str
     arch: str
@@ -62,8 +66,8 @@ class Release:
 class InstallResult:
     """The result of ``ensure``.
 
-    ``before`` is the intact release that was installed before. In check mode, ``after`` is ``None`` if a release would
-    be installed, from the last of the ``attempts``.
+    ``before`` is the intact release that was already installed, if any. In check mode, ``after`` is ``None`` if a
+    release would be installed. Its source would be the last entry of ``attempts``.
     """
 
     changed: bool
@@ -74,13 +78,13 @@ class InstallResult:
 
 
 def present(dest: str) -> Release | None:
-    """The release in ``dest``, or ``None`` if there is none or it does not match its manifest.
+    """Return the release in ``dest``, or ``None`` if it is missing, untrusted or does not match its manifest.
 
-    Verifies the checksums of all programs, which takes 0.1 s for the 60 MB of etcd 3.6.
+    The checksums of all binaries are verified, which takes 0.1 s for the 60 MB of etcd 3.6.
     """
     try:
         if os.geteuid() == 0 and any(is_changeable(os.path.join(dest, name)) for name in os.listdir(dest)):
-            return None  # whoever can change a binary can also change its checksum in the manifest
+            return None  # a user who can change a binary can also change its checksum in the manifest
         release = Release(**json.loads(read_bytes(os.path.join(dest, MANIFEST))))
         version = Version.parse(release.version)
         if any(name not in release.files for name in programs(version)):
@@ -105,10 +109,12 @@ def ensure(
     check_mode: bool = False,
     service_user: str = "",
 ) -> InstallResult:
-    """Install the release unless it is installed. Safe for concurrent calls with the same ``dest``.
+    """Install the desired release unless it is already installed. Concurrent calls with the same ``dest`` are safe.
 
-    :param service_user: root takes the parent of ``dest`` over from this user.
-    :raises ReleaseError: all sources failed, with the reasons in ``details["attempts"]``, or the disk is full.
+    In check mode, only check that a source has the release.
+
+    :param service_user: if this user owns the parent of ``dest``, the parent is given to root.
+    :raises ReleaseError: the disk is full, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
     :raises Refused: ``dest`` contains something other than a release, or another user can change its parent.
     """
@@ -149,7 +155,7 @@ def ensure(
 
 
 def _make_trusted_parent(dest: str, service_user: str) -> None:
-    """Create the directory in which a release is unpacked and run. No other user may be able to replace its entries."""
+    """Create the parent of ``dest``, where releases are unpacked and run, and make it writable by root only."""
 
     def protect() -> None:
         if os.geteuid() == 0 and find_untrusted(lock_path(dest)):
@@ -161,9 +167,9 @@ def _make_trusted_parent(dest: str, service_user: str) -> None:
 
 
 def how_far(desired: DesiredRelease) -> str:
-    """What an installation that is under way has fetched and built until now."""
+    """Return a progress message with the amount of data that a running installation has fetched and built so far."""
     size = 0
-    with contextlib.suppress(OSError):  # files come and go
+    with contextlib.suppress(OSError):  # the installation renames and removes files meanwhile
         for scratch in stale_directories(desired.dest):
             for folder, _folders, files in os.walk(scratch):
                 size += sum(os.path.getsize(os.path.join(folder, name)) for name in files)
@@ -171,7 +177,7 @@ def how_far(desired: DesiredRelease) -> str:
 
 
 def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
-    """Add the manifest, and move the release into place. ``previous`` is where the replaced one goes."""
+    """Write the manifest and move the staged release into place. A replaced release is renamed to ``previous``."""
     source = staged.attempts[-1].source
     after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
     manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
@@ -181,6 +187,7 @@ def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | N
 
 
 def _not_written(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
+    """Build the error for an ``OSError`` during the installation."""
     return ReleaseError(
         f"etcd {desired.version} cannot be installed in {desired.dest}: {error.strerror or error} "
         f"({error.filename or parent}).",
@@ -193,7 +200,10 @@ def _is_desired(release: Release | None, desired: DesiredRelease) -> bool:
 
 
 def _refuse_other_files(dest: str) -> None:
-    """:raises Refused: ``dest`` contains anything other than the files of a release."""
+    """Verify that ``dest`` is missing, or is a directory that contains only the files of a release.
+
+    :raises Refused: ``dest`` is not a directory, cannot be read, or contains other files.
+    """
     try:
         status = os.lstat(dest)
         entries = set(os.listdir(dest)) if stat.S_ISDIR(status.st_mode) else {""}

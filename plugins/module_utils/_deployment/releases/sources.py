@@ -27,21 +27,22 @@ from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, is_on_cont
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
 
-NOT_CACHED = "does not contain"  # begins the reason of a cache without the release
+NOT_CACHED = "does not contain"  # the start of the reason for a cache miss
 _ARCHIVE_LIMIT = 1 << 29
 _SUMS_LIMIT = 1 << 20
 
 
-# Builds the programs of a release for an architecture in a directory, and returns their paths by name, or raises
-# ``ReleaseError``. Without a directory it only checks whether the sources are available.
+# A builder compiles the binaries of a version for an architecture in a directory, and returns their paths by name, or
+# raises ``ReleaseError``. If the directory is an empty string, it only checks whether the source code is available.
 Builder = t.Callable[[Version, str, str], t.Dict[str, str]]
 
 
 @dataclasses.dataclass(frozen=True)
 class StagedRelease:
-    """The verified programs in the temporary directory ``path``.
+    """The verified binaries of a release in the temporary directory ``path``.
 
-    ``files`` are their sha256 checksums by name, ``checksum`` is that of the archive, empty without one.
+    ``files`` maps the name of each binary to its SHA-256. ``checksum`` is the SHA-256 of the archive, or empty if there
+    was no archive.
     """
 
     path: str
@@ -53,22 +54,22 @@ class StagedRelease:
 
 @dataclasses.dataclass(frozen=True)
 class _Fetched:
-    """Programs from a source by name, with the sha256 of their archive, if any.
+    """The paths of the binaries from a source by name, and the SHA-256 of their archive, if any.
 
-    Without programs, the source was only checked and has the release.
+    If ``programs`` is empty, the source was only checked, and has the release.
     """
 
     programs: dict[str, str] = dataclasses.field(default_factory=dict)
     checksum: str = ""
 
 
-# Fetches a release from a source into an empty directory, or for "" only checks whether the source has it.
+# Fetches a release from a source into an empty directory. Given "", it only checks whether the source has the release.
 _Get = t.Callable[[str], _Fetched]
 _Result = t.TypeVar("_Result")
 
 
 class SourceSearch:
-    """Tries the sources of a release in order, the cache first."""
+    """A search that tries the cache and then the sources of a release in order."""
 
     def __init__(self, desired: DesiredRelease, *, fetcher: UrlFetcher, run: RunCommand, builder: Builder) -> None:
         self._desired = desired
@@ -80,7 +81,10 @@ class SourceSearch:
         self._warnings: list[str] = []
 
     def stage(self, scratch: str) -> StagedRelease:
-        """Fetch from the first source that passes verification. ``scratch`` is a temporary directory."""
+        """Fetch the release from the first source that passes verification, into the temporary directory ``scratch``.
+
+        :raises ReleaseError: all sources failed.
+        """
 
         def fetch(get: _Get) -> tuple[str, dict[str, str], str]:
             workdir = tempfile.mkdtemp(dir=scratch)
@@ -97,7 +101,9 @@ class SourceSearch:
     def find(self) -> tuple[Attempt, ...]:
         """Find the first source that has the release, without fetching it.
 
-        :raises ReleaseError: no source has it.
+        Return the attempts, ending with that source.
+
+        :raises ReleaseError: no source has the release.
         """
         return self._first(lambda get: get(""))[1]
 
@@ -107,7 +113,7 @@ class SourceSearch:
         return tuple(self._warnings)
 
     def _first(self, use: t.Callable[[_Get], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
-        """The result of ``use`` for the first source for which it succeeds, and all attempts."""
+        """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts."""
         attempts: list[Attempt] = []
         for source, get in self._sources():
             try:
@@ -125,6 +131,7 @@ class SourceSearch:
         )
 
     def _sources(self) -> t.Iterator[tuple[str, _Get]]:
+        """Yield the display name and the fetch function of each source, starting with the cache."""
         if self._desired.cache:
             yield self._desired.cache, self._from_cache
         for source in self._desired.sources:
@@ -134,6 +141,7 @@ class SourceSearch:
                 yield shown(source), functools.partial(self._from_url, source)
 
     def _from_cache(self, workdir: str) -> _Fetched:
+        """Verify a cached archive, downloaded or built, and unpack it into ``workdir`` unless that is empty."""
         reasons: list[str] = []
         directories = [("kept", self._desired.cache)]
         if GO in self._desired.sources:
@@ -145,7 +153,7 @@ class SourceSearch:
                 continue
             sums = f"file://{urllib.parse.quote(folder)}/{SUMS}"
             try:
-                # An archive that was built here has another checksum than upstream's.
+                # An archive that was built here has a different checksum than upstream's archive.
                 checksum = self._published_checksum(sums) if kind == "built" else self._expected_checksum(sums)
                 verify(archive, checksum)
                 if not workdir:
@@ -156,7 +164,10 @@ class SourceSearch:
         raise ReleaseError("; ".join(reasons) or f"{NOT_CACHED} {self._top}.tar.gz")
 
     def _from_url(self, source: str, workdir: str) -> _Fetched:
-        """Fetch the archive from a mirror, or from its own URL."""
+        """Download, verify, unpack and cache the archive from ``source``, a mirror or the URL of the archive itself.
+
+        If ``workdir`` is empty, only check that the archive and its checksum are available.
+        """
         name = f"{self._top}.tar.gz"
         if is_on_controller(source):
             raise OnController(source, [f"v{self._desired.version}/{name}", name])
@@ -166,7 +177,7 @@ class SourceSearch:
             checksum = self._expected_checksum(f"{folder}/{SUMS}")
         except ReleaseError as error:
             if error.details.get("missing"):
-                # A mirror without the release lacks its checksum, too.
+                # If the archive is missing too, report that instead of the missing checksum.
                 self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
             raise
         if not workdir:
@@ -182,13 +193,14 @@ class SourceSearch:
 
     @staticmethod
     def _naming_file(name: str, fetch: t.Callable[[], None]) -> None:
-        """:raises ReleaseError: as ``fetch`` does, with the name of the file."""
+        """Call ``fetch``, and prefix the message of a ``ReleaseError`` with the file's ``name``."""
         try:
             fetch()
         except ReleaseError as error:
             raise ReleaseError(f"{name} {error.message}") from error
 
     def _from_go(self, workdir: str) -> _Fetched:
+        """Build the release with Go, and store it as an archive in the cache if a cache is configured."""
         built = self._builder(self._desired.version, self._desired.arch, workdir)
         if not (workdir and self._desired.cache):
             return _Fetched(built)
@@ -199,14 +211,15 @@ class SourceSearch:
         return _Fetched(built, checksum)
 
     def _expected_checksum(self, sums: str) -> str:
-        """The expected sha256: from the options, else from the ``SHA256SUMS`` at that URL."""
+        """Return the archive's SHA-256 from the options, or else from the ``SHA256SUMS`` file at the URL ``sums``."""
         return self._pinned_checksum() or self._published_checksum(sums)
 
     def _pinned_checksum(self) -> str:
+        """Return the archive's SHA-256 from the options, or an empty string."""
         return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
 
     def _warn_if_not_pinned(self, source: str) -> None:
-        """Warn if the checksum comes from the same place as the archive, so that it only detects damage."""
+        """Add a warning if the checksum comes from the same source as the archive, and so only detects corruption."""
         if self._pinned_checksum():
             return
         risk = "Whoever controls that source can replace both files."
@@ -218,6 +231,10 @@ class SourceSearch:
         )
 
     def _published_checksum(self, sums: str) -> str:
+        """Return the archive's SHA-256 from the ``SHA256SUMS`` file at the URL ``sums``.
+
+        :raises ReleaseError: the file cannot be fetched, or does not list the archive.
+        """
         name = f"{self._top}.tar.gz"
         unknown = f"the checksum of {name} is unknown: it is neither pinned nor set, and"
         try:
@@ -233,9 +250,11 @@ class SourceSearch:
         raise ReleaseError(f"{unknown} the source's {SUMS} does not contain it")
 
     def _move_programs(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
-        """Move the programs to ``staged``. Returns their sha256 checksums by name.
+        """Move the binaries to the new directory ``staged``.
 
-        :raises ReleaseError: a program does not run here, or reports another version.
+        Return that directory and their SHA-256 checksums by name.
+
+        :raises ReleaseError: a binary does not run on this machine, or reports a different version.
         """
         os.mkdir(staged, 0o700)
         files: dict[str, str] = {}
@@ -250,6 +269,7 @@ class SourceSearch:
         return staged, files
 
     def _check_version(self, name: str, path: str) -> None:
+        """Run a binary, and raise ``ReleaseError`` unless it reports the desired version."""
         try:
             # On arm64, etcd 3.4 needs the variable even to report its version.
             environ = {"ETCD_UNSUPPORTED_ARCH": "arm64"}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Apply the rules of ``_cluster/fencing`` to the member on this host: for its unit, and for an observation."""
+"""Apply the rules of ``_cluster/fencing`` to the member on this host, for its unit and for an observation."""
 
 from __future__ import annotations
 
@@ -37,7 +37,10 @@ def check(
     is_running: bool,
     seconds: float,
 ) -> ObservedFence:
-    """Ask the other members, and decide whether this member may run. A member without data may always run.
+    """Probe the other members, and return whether this member may run. A member without data may always run.
+
+    In the result, ``stop`` is the reason why the member must not run, and ``doubt`` is the reason why a stopped member
+    should stay down for now. Both are empty if the member may run.
 
     :param on_host: converts a path of the server to a path on this host.
     :param seconds: how long to wait for an answer.
@@ -67,7 +70,7 @@ def check(
 
 
 def _read_membership(data_dir: str, wal_dir: str, observed: ObservedFence) -> tuple[LocalMember, list[Peer]]:
-    """Read the local member and its peers from the data."""
+    """Return the local member and its peers, from the member's data and the fencing record in ``observed``."""
     member_id, cluster_id = identity(wal_dir)
     listed = _read_members(data_dir)
     member = LocalMember(

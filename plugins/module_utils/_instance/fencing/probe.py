@@ -44,7 +44,11 @@ def build_context(connection: Connection) -> ssl.SSLContext:
 
 
 def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext, seconds: float) -> list[Answer]:
-    """Ask all peers at the same time. Each of the two rounds ends after ``seconds``, even if DNS hangs."""
+    """Ask all peers for their cluster ID in parallel, and return one answer for each peer.
+
+    If an answer is suspicious, a second round asks whether the peers have quorum. Each round ends after ``seconds``,
+    even if DNS hangs.
+    """
     unanswered = [Answer(peer) for peer in peers]
     answers = _ask_all(functools.partial(_identify, context, seconds), unanswered, seconds)
     if not any(is_suspicious(member, answer) for answer in answers):
@@ -60,7 +64,10 @@ def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], sec
 
 
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
-    """Ask a peer for its cluster ID and member list."""
+    """Ask a peer for its cluster ID and member list, and return ``answer`` updated with the result.
+
+    A failure is recorded in the answer. The answer is unchanged if the peer cannot be reached.
+    """
     try:
         cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
         # A member publishes its client URLs through raft, which needs quorum.
@@ -79,6 +86,7 @@ def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer
 
 
 def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
+    """Return ``answer`` updated with whether the peer's cluster has quorum. It is unchanged if the request fails."""
     if answer.cluster_id:
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError):
             cluster_id, _body = _get(answer.peer.url, _QUORUM_PATH, context, seconds)
@@ -105,10 +113,10 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
 
 
 def _diagnose(url: str, seconds: float) -> str:
-    """Find out why a connection was closed. Return an empty string if no server is behind the port.
+    """Return why a peer has closed the connection, or an empty string if no server is behind the port.
 
-    A server that is shutting down, and a container engine's proxy without its container, also close connections. Unlike
-    a server that rejects the member, neither takes part in a TLS handshake.
+    A server that is shutting down also closes connections, and so does a container engine's proxy without its
+    container. Unlike a server that rejects the member, neither takes part in a TLS handshake.
     """
     parts = urllib.parse.urlsplit(url)
     uses_tls = parts.scheme == "https"

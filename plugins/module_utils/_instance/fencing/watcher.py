@@ -18,19 +18,19 @@ _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILIN
 
 
 def has_fencing(unit: str | None, service: str) -> bool:
-    """Return whether the unit of a member starts the watcher."""
+    """Return whether the content of a member's ``unit`` starts the fencing watcher."""
     return f"--unit={service}-fence " in (unit or "")
 
 
 def observe_watcher(service: str, run: RunCommand) -> str:
-    """Return the state of the watcher of a running member."""
+    """Return the state of a running member's watcher: ``RUNNING``, ``MISSING``, ``FAILING`` or ``OUTDATED``."""
     output = run(["systemctl", "show", "--property=ActiveState,SubState,MainPID", f"{service}-fence.service"])[1]
     shown = dict(line.partition("=")[::2] for line in output.splitlines())
     if shown.get("ActiveState") not in ("active", "activating"):
         return MISSING
     if shown.get("SubState", "").startswith("auto-restart"):
         return FAILING
-    # Before the host tool, the watcher was a program of its own, which keeps running with the code that it has loaded.
+    # In releases without the host tool, the watcher was a separate script, which keeps running its old code.
     command = arguments(int(shown.get("MainPID") or 0))
     return OUTDATED if "--fence" in command and "/bin/sh" not in command else RUNNING
 

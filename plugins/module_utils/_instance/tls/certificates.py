@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The certificates that an instance uses, and whether its server can read them."""
+"""Observe the certificates that an instance uses, and whether its server can read them."""
 
 from __future__ import annotations
 
@@ -21,21 +21,21 @@ from ..._machine.files import list_directory, read_text
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
 
-# --- Whether the system user of a server can read files that belong to others ---
+# --- Whether the user of a server can read a file ---
 
 _ACL = "system.posix_acl_access"
 _SEARCH, _READ = 0o1, 0o4
 
 
 class Reader(t.NamedTuple):
-    """A user by ID, with the IDs of all groups that it is in."""
+    """The UID of a user, with the IDs of all of the user's groups."""
 
     uid: int
     gids: frozenset[int]
 
     @classmethod
     def named(cls, user: str) -> Reader | None:
-        """The user of this name; ``None`` if it does not exist."""
+        """Return the IDs of the user with this name, or ``None`` if the user does not exist."""
         try:
             account = pwd.getpwnam(user)
         except KeyError:
@@ -44,13 +44,14 @@ class Reader(t.NamedTuple):
 
 
 NOBODY = Reader(-1, frozenset())
-"""A user that does not exist yet, and then is in no group that files could have."""
+"""A placeholder for a user that does not exist yet, and so owns no file and is in no file's group."""
 
 
 def obstacle(path: str, reader: Reader) -> str:
-    """The file or directory that keeps a user from reading ``path``, with its mode and owner; empty if there is none.
+    """Return the file or directory that prevents a user from reading ``path``, described with its mode and owner.
 
-    Units that run as root may read all files that settings name. An access control list may grant more than the mode.
+    Return an empty string if there is no obstacle, if the user is root, or if the path cannot be examined. A component
+    with an ACL does not count as an obstacle, because the ACL may grant more than the mode shows.
     """
     if reader.uid == 0:
         return ""
@@ -68,12 +69,13 @@ def obstacle(path: str, reader: Reader) -> str:
 
 
 def _above(path: str) -> list[str]:
-    """The directories above a path, the outermost first."""
+    """Return the ancestor directories of a path, outermost first."""
     directory = os.path.dirname(path)
     return [] if directory == path else [*_above(directory), directory]
 
 
 def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
+    """Return whether a file's mode grants ``reader`` the permission bit ``needed``, as its owner, group or others."""
     if status.st_uid == reader.uid:
         return bool(status.st_mode & needed << 6)
     if status.st_gid in reader.gids:
@@ -97,7 +99,7 @@ _SETTINGS = (
     "ETCD_PEER_TRUSTED_CA_FILE",
 )
 _NOT_PLAIN = "not a plain text file in PEM format, as etcd needs it"
-# A bundle of public authorities is longer, and of no interest.
+# Longer files are bundles of public CAs, whose content the controller does not need.
 _LONGEST = 32768
 # The controller compares the collection's own CA files by content, and they include all accepted CAs.
 _LONGEST_OWN_CA_FILE = 1 << 20
@@ -110,10 +112,12 @@ def observed_certificates(
     on_host: t.Callable[[str], str],
     owner: Reader | None = None,
 ) -> tuple[ObservedCertificate, ...]:
-    """Those that servers with these environments use, and those in the instance's own directory.
+    """Return the certificates that these environments name, and the certificates in the instance's TLS directory.
 
-    :param on_host: returns the path on this host for one of the server's settings.
-    :param owner: the user that must be able to read the files; ``None`` if it is yet to be created.
+    Each result includes any problem with the certificate, with its key, or with the access to either file.
+
+    :param on_host: converts a path of the server to a path on this host.
+    :param owner: the user that must be able to read the files, or ``None`` if that user does not exist yet.
     """
     settings: dict[str, list[str]] = {}
     keys: dict[str, str] = {}
@@ -145,16 +149,16 @@ def observed_certificates(
 
 
 def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -> ObservedCertificate:
-    """Add what keeps the server's user from reading a file of the user's own or of another tool, or its key."""
+    """Add what prevents ``reader`` from reading a certificate that the collection does not manage, or its key."""
     obstacles = (obstacle(path, reader) for path in (certificate.path, key) if path)
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 
 
 def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | None) -> ObservedCertificate:
-    """Add what is wrong with the owner and mode of one of the collection's files, and of its key.
+    """Add any fault in the owner or mode of a certificate that the collection manages, or of its key.
 
-    A file that the server cannot read is a ``problem``. Whether the group of a key is the server's group is left to
-    the controller, which has the variables.
+    A file that the server cannot read is a ``problem``, and any other deviation is ``unsafe``. The key's group is only
+    reported: the controller, which has the variables, checks whether it is the server's group.
     """
     if certificate.problem:
         return certificate
@@ -187,6 +191,10 @@ def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, read
 
 
 def _observed(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
+    """Read a certificate file, and check its format and that it matches ``key``, unless ``key`` is empty.
+
+    ``settings`` are the names of the settings that refer to the file. The content of an overlong file is left out.
+    """
     longest = _LONGEST_OWN_CA_FILE if is_authority(path) else _LONGEST
     try:
         text = _read_regular(path, longest + 1)
@@ -199,7 +207,7 @@ def _observed(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertifi
 
 
 def _read_regular(path: str, length: int) -> str:
-    """Return the beginning of a regular file, without waiting for a named pipe."""
+    """Return up to ``length`` characters of a regular file. Reject a named pipe without blocking."""
     with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), encoding="utf-8", errors="replace") as file:
         if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
             raise OSError(errno.EINVAL, "it is not a regular file")
@@ -207,18 +215,18 @@ def _read_regular(path: str, length: int) -> str:
 
 
 def _public_part(text: str) -> str:
-    """Return a file's text without private keys, which some tools keep in the same file as the certificate.
+    """Return a file's content without private keys, which some tools keep in the same file as the certificate.
 
-    A mark remains in their place, so that the text differs from a file without them.
+    A placeholder replaces each key, so that the result differs from a file that never had a key.
     """
     return _PRIVATE_KEY.sub("(private key)", text)
 
 
 def _problem(certificate: str, key: str) -> str:
-    """Why etcd could not use the pair; empty if nothing is wrong."""
+    """Return why etcd could not load this certificate file with this key file, or an empty string."""
     try:
         _read_regular(key, 0)  # OpenSSL would wait for a named pipe
-        # The empty password keeps OpenSSL from asking for one on the terminal.
+        # The empty password keeps OpenSSL from prompting on the terminal.
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
     except ssl.SSLError as error:
         if not is_plain(read_text(key)):
@@ -230,8 +238,6 @@ def _problem(certificate: str, key: str) -> str:
 
 
 def is_plain(text: str) -> bool:
-    """Whether etcd can read certificates or a key: in PEM format, with the first ``-----BEGIN`` at the beginning of a
-    line.
-    """
+    """Return whether content looks like PEM that etcd can read: its first ``-----BEGIN`` starts a line."""
     before, begins, _rest = text.partition("-----BEGIN ")
     return bool(begins) and (not before or before.endswith("\n"))

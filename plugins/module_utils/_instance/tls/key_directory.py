@@ -2,15 +2,18 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The directory of the keys and certificates that the collection manages.
+"""Manage the directory of the keys and certificates that the collection provides on a host.
 
-    CONFIG/tls/server.key, server.crt    for clients
-    CONFIG/tls/peer.key, peer.crt        for other members
-    CONFIG/tls/ca-DIGEST.crt             trusted authorities for clients
-    CONFIG/tls/peer-ca-DIGEST.crt        trusted authorities for other members
+The directory of a member contains::
 
-Keys are made here and never leave the host. Root owns the directory and the files, and the service reads the keys
-through its group. An application's directory may belong to the application, so root reaches it through descriptors.
+    CONFIG/tls/server.key, server.crt    for connections from clients
+    CONFIG/tls/peer.key, peer.crt        for connections with other members
+    CONFIG/tls/ca-DIGEST.crt             the CAs that are trusted for clients
+    CONFIG/tls/peer-ca-DIGEST.crt        the CAs that are trusted for other members
+
+Keys are generated on the host and never leave it. Root owns the directory and the files, and the service reads the keys
+through its group. The directory of a client application may belong to that application's user, so root accesses it
+through descriptors.
 """
 
 from __future__ import annotations
@@ -37,9 +40,10 @@ from .lock_file import locked_directory
 
 
 class KeyDirectory:
-    """A directory with private keys and the certificates for them, all owned by ``owner``.
+    """A directory of private keys and their certificates, all owned by ``owner``.
 
-    Files are named by their paths below it. ``group_reads``: the group may read the keys, too.
+    Files are named by their paths relative to the directory. With ``group_reads``, the owner's group may also read the
+    keys. With ``dry``, methods report what they would change, and change nothing.
     """
 
     def __init__(
@@ -50,14 +54,14 @@ class KeyDirectory:
         self._run = run
         self._key_mode = 0o640 if group_reads else 0o600
         self._dry = dry
-        self._is_reclaimed = False  # in check mode, the directory only counts as root's
+        self._is_reclaimed = False  # also set in check mode, which only assumes that the directory now belongs to root
 
     def reclaim(self, service_user: str) -> list[str]:
-        """Make an instance's directory and its certificate directory writable by root only.
+        """Make this directory and its parent, the instance's directory, writable by root only.
 
-        Returns the directories that the service could write.
+        Return the paths that another user was able to change before.
 
-        :raises Refused: another user than ``service_user`` can change the path.
+        :raises Refused: a user other than ``service_user`` can change the path.
         """
         directories = [os.path.dirname(os.path.abspath(self._path)), self._path]
         reclaimed = []
@@ -77,7 +81,7 @@ class KeyDirectory:
         return list(dict.fromkeys(reclaimed))
 
     def managed_names(self) -> tuple[str, ...]:
-        """Return the files that the collection has written for a member."""
+        """Return the names of the files in the directory that the collection has written for a member."""
         return managed_files(list_directory(self._path))
 
     @contextlib.contextmanager
@@ -95,11 +99,11 @@ class KeyDirectory:
             yield
 
     def refuse_concurrent_changes(self, authorities: t.Collection[str], *, first: bool) -> None:
-        """Check that no other run has changed an instance's directory since this one was planned.
+        """Verify that no other run has set up the instance since this run made its plan.
 
-        :param authorities: the files with authorities that were there when the run was planned.
-        :param first: whether the instance had no server then.
-        :raises Refused: there are others now, or there is a server: another run has set it up meanwhile.
+        :param authorities: the names of the CA files that existed when the plan was made.
+        :param first: whether the instance had no server at that time.
+        :raises Refused: there is now an additional CA file, or a server that did not exist before.
         """
         present = os.listdir(self._path) if os.path.isdir(self._path) else []
         others = any(is_authority(name) and name not in authorities for name in present)
@@ -111,11 +115,11 @@ class KeyDirectory:
             )
 
     def correct_access(self, names: t.Iterable[str]) -> list[str]:
-        """Give files their owner and permissions, and return the names of the files that had others.
+        """Correct the owner and mode of these files, and return the names of the files that needed it.
 
         A file is replaced by a copy, because its previous owner may still have it open for writing.
 
-        :raises Refused: a file is a link, or may have been put there to get access to it.
+        :raises Refused: a file is a link, or another user may have moved it here to gain access to it.
         """
         changed = []
         for name in dict.fromkeys(names):
@@ -132,7 +136,7 @@ class KeyDirectory:
         return changed
 
     def create_keys(self, names: t.Iterable[str]) -> list[str]:
-        """Create the keys ``NAME.key`` that are missing or empty, and return their names."""
+        """Create an ECDSA key ``NAME.key`` for each name whose key is missing or empty, and return these names."""
         missing = [name for name in names if not _has_content(self._file(f"{name}.key"))]
         for name in [] if self._dry else missing:
             with self._entry(f"{name}.key", "created", create=True) as path:
@@ -140,7 +144,7 @@ class KeyDirectory:
         return missing
 
     def public_keys(self, names: t.Iterable[str]) -> dict[str, str]:
-        """Return the public keys in PEM format, by name.
+        """Return the public key of each ``NAME.key`` in PEM format, by name.
 
         :raises ServiceError: a key cannot be read.
         """
@@ -156,7 +160,7 @@ class KeyDirectory:
         return public_keys
 
     def read_certificates(self, names: t.Iterable[str]) -> dict[str, str]:
-        """Return the texts of the certificates that exist, by name."""
+        """Return the content of each of these certificate files that exists, by name."""
         texts_by_name = {}
         for name in names:
             if os.path.lexists(self._file(name)):
@@ -165,7 +169,7 @@ class KeyDirectory:
         return texts_by_name
 
     def write(self, files: t.Mapping[str, str]) -> list[str]:
-        """Write each certificate atomically, and return the names of the certificates that were different."""
+        """Write certificates atomically from a mapping of names to contents, and return the names that changed."""
         present = self.read_certificates(files)
         changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
         for name in [] if self._dry else changed:
@@ -188,7 +192,10 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def _reached(self, directory: str, *, create: bool) -> t.Iterator[str]:
-        """Yield a path to ``directory`` that no other user can redirect."""
+        """Yield a path to ``directory`` that no other user can redirect.
+
+        Without root privileges, yield it unchanged.
+        """
         if self._owner.unprivileged:
             if create:
                 make_public(directory)
@@ -205,15 +212,18 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def _entry(self, name: str, done: str, *, create: bool = False) -> t.Iterator[str]:
-        """Yield a path to a file whose directory no other user can redirect, and report errors of the system."""
+        """Yield a path to the file ``name`` whose directory no other user can redirect.
+
+        An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
+        """
         directory, file_name = os.path.split(self._file(name))
         with changing(self._file(name), done), self._reached(directory, create=create) as reached:
             yield os.path.join(reached, file_name)
 
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
-        """Refuse to open someone else's private file to new readers if another user controls the path.
+        """Raise ``Refused`` if correcting a file's access could disclose someone else's private file.
 
-        That user can move the file or its directory here, without being able to read it.
+        A user who controls the path can move such a file or its directory here without being able to read the file.
         """
         if self._is_reclaimed or self._owner.missing() or not self._is_exposed(os.path.dirname(self._file(name))):
             return
@@ -233,6 +243,7 @@ class KeyDirectory:
         )
 
     def _create_key(self, path: str) -> None:
+        """Generate a private key with openssl, or else with ssh-keygen, and move it to ``path`` atomically."""
         private = f"{path}.new"  # a directory in which no other user can place a link
         shutil.rmtree(private, ignore_errors=True)
         os.mkdir(private, 0o700)
@@ -269,14 +280,17 @@ class KeyDirectory:
             os.close(descriptor)
 
     def _public_key(self, path: str) -> str:
+        """Return the public key of the private key at ``path``, in PEM format."""
         if self._openssl:
             return self._call([self._openssl, "pkey", "-in", path, "-pubout"])
         return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
 
     def _mode(self, name: str) -> int:
+        """Return the desired mode of a key or certificate file."""
         return self._key_mode if name.endswith(".key") else 0o644
 
     def _has_access(self, name: str, status: os.stat_result) -> bool:
+        """Return whether a file has the desired mode and, if this process is root, the desired owner."""
         if stat.S_IMODE(status.st_mode) != self._mode(name):
             return False
         return self._owner.unprivileged or (
@@ -284,7 +298,10 @@ class KeyDirectory:
         )
 
     def _install(self, path: str, content: bytes) -> None:
-        """Replace a file atomically. It has its owner and mode before it appears, since etcd may read it at once."""
+        """Replace a file atomically.
+
+        The file has its owner and mode before it appears, because etcd may read it immediately.
+        """
         directory, name = os.path.split(path)
         descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)
         try:
@@ -299,6 +316,7 @@ class KeyDirectory:
         sync(directory)
 
     def _give_access(self, descriptor: int, mode: int) -> None:
+        """Set the mode of an open file and, if this process is root, its owner. Then sync the file."""
         if not self._owner.unprivileged:
             os.fchown(descriptor, *self._owner.ids())
         os.fchmod(descriptor, mode)
@@ -318,6 +336,7 @@ class KeyDirectory:
         return program
 
     def _call(self, command: list[str]) -> str:
+        """Run a command and return its output. Raise ``ServiceError`` if it fails."""
         code, out, err = self._run(command)
         if code < 0:
             raise ServiceError(

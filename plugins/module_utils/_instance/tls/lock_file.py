@@ -26,7 +26,7 @@ _TIMEOUT_SECONDS = 60.0
 
 @contextlib.contextmanager
 def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
-    """Hold the lock of an existing directory.
+    """Lock an existing directory during a ``with`` block, with a lock file that is removed afterwards.
 
     :param shown_as: the name of the directory in messages, if it differs from ``path``.
     :raises Refused: another process did not release the lock in time.
@@ -55,7 +55,7 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
 
 
 def _try_to_lock(lock_path: str) -> int | None:
-    """Return the descriptor that holds the lock, or ``None`` if another process holds the lock."""
+    """Create and lock the lock file, and return its descriptor, or ``None`` if another process holds the lock."""
     try:
         descriptor = unlinked(lock_path, os.O_RDWR | os.O_CREAT)
     except PermissionError:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose a URL of a host's own server for which its certificate is valid."""
+"""Choose a URL for the host's own server that the server's certificate is valid for."""
 
 from __future__ import annotations
 
@@ -21,11 +21,12 @@ _MAX_FILE_BYTES = 65536
 
 
 def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> str:
-    """Replace the local URL of a server by its advertised URL if its certificate lacks the local address.
+    """Return the advertised URL instead of a server's local URL if its certificate lacks the local IP address.
 
-    Public and company CAs do not sign loopback addresses, and many sign no IP address at all.
+    Any other ``endpoint`` is returned unchanged. Public and company CAs do not sign loopback addresses, and many sign
+    no IP address at all.
 
-    :param on_host: returns the path on this host for a path in the settings.
+    :param on_host: converts a path of the server to a path on this host.
     """
     certificate = settings.get("ETCD_CERT_FILE", "")
     if (
@@ -46,7 +47,10 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
 
 
 def _lacks_address(path: str, address: str) -> bool:
-    """Return whether the first certificate in a PEM file is not valid for an IP address. False if it is unreadable."""
+    """Return whether the first certificate in a PEM file is not valid for an IP address.
+
+    Return false if the file is unreadable, or if ``address`` is a host name.
+    """
     ip = ip_of(address)
     try:
         with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:  # never wait for a named pipe

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The TLS settings with which a server connects to its peers."""
+"""Derive the TLS settings with which a server connects to its peers."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ _TRUE = ("1", "t", "true")  # as Go parses booleans
 
 
 def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection:
-    """Return the connection that the server with this environment uses as a client of other members.
+    """Return the TLS settings that the server with this environment uses as a client of other members.
 
     :param on_host: converts a path of the server to a path on this host.
     """
     prefix = "ETCD_PEER_CLIENT_" if environment.get("ETCD_PEER_CLIENT_CERT_FILE") else "ETCD_PEER_"
     names = ("ETCD_PEER_TRUSTED_CA_FILE", f"{prefix}CERT_FILE", f"{prefix}KEY_FILE")
     ca_path, certificate, key = (on_host(environment[name]) if environment.get(name) else None for name in names)
-    # With peer-auto-tls, each member signs its own certificate, and etcd verifies none.
+    # With peer-auto-tls, each member signs its own certificate, and etcd does not verify certificates.
     is_self_signed = environment.get("ETCD_PEER_AUTO_TLS", "").lower() in _TRUE and not (ca_path or certificate)
     return Connection(ca_path, certificate, key, validate_certs=not is_self_signed)

@@ -70,7 +70,9 @@ def _command(unit: str) -> list[str]:
     try:
         return shlex.split(command.group(1)) if command is not None else []
     except ValueError as error:
-        raise InvalidInput(f"ExecStart in the unit is not valid: {error}.", remedy="Correct it.") from error
+        raise InvalidInput(
+            f"ExecStart in the unit is not valid: {error}.", remedy="Correct the quoting in ExecStart."
+        ) from error
 
 
 def _credentials(world: _stateless.World, unit: str) -> bytes:

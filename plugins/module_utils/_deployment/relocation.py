@@ -55,7 +55,7 @@ _SNAPSHOTS = os.path.join("member", "snap")
 _RESERVE = 128 << 20  # etcd preallocates two WAL files
 _BLOCK = 1 << 20
 _UNREADABLE = "the configuration of the host's mounts cannot be read"
-REMEDY = "Correct that, or set etcd_data_dir and wal-dir in etcd_settings to the present directories."
+REMEDY = "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories."
 
 
 class Places(t.NamedTuple):
@@ -147,9 +147,7 @@ def moved_by_hand(present: Places, desired: Places, *, running: bool) -> Found |
     except OSError:  # only root may read the directories
         return None
     if {is_held(data), _is_log_open(found.log)} != {running}:
-        why = (
-            "the server writes to files that were deleted" if running else "a process that is not the member's uses it"
-        )
+        why = "the server still writes to files that were deleted" if running else "another process is using that data"
         return Found(found, why)
     left = [before for before, after in zip(present.directories, found.directories) if before != after]
     missing = missing_mounts(left)
@@ -236,10 +234,10 @@ def _copied_by_hand(before: Places, after: Places) -> str:
     with contextlib.suppress(DataError, OSError, IndexError):
         if identity(before.log) == identity(after.log):
             if last_entry(after.log) <= last_entry(before.log):
-                return f"{place} already has a copy of it, which may go, since the run makes its own"
-            return (
-                f"{place} has newer data of this member. To go on with that, stop the server and move {present} aside"
-            )
+                return (
+                    f"{place} already has a copy of the data. You can remove that copy, because the run makes its own"
+                )
+            return f"{place} has newer data of this member. To use that data, stop the server and move {present} aside"
     return ""
 
 

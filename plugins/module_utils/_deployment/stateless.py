@@ -149,7 +149,7 @@ def run(
             raise ServerFailed(
                 f"{world.service.name} did not accept connections at {shown(listen)} within {timeout:g} s"
                 f"{': ' + log[-1] if log else ''}. {result}",
-                remedy=f"Check the log, and whether another program listens at {shown(listen)}.",
+                remedy=f"Check the service's log, and whether another process listens at {shown(listen)}.",
                 log=list(log),
             )
         _forget(world)

@@ -29,7 +29,7 @@ _REMEDIES = {
     errno.EACCES: _NOT_ALLOWED,
     errno.EPERM: _NOT_ALLOWED,
     errno.EROFS: "Mount the file system writable.",
-    errno.ELOOP: "Replace the symbolic link by the file itself.",
+    errno.ELOOP: "Replace the symbolic link with the file itself.",
     errno.ENOSPC: "Free space on the file system.",
     errno.EDQUOT: "Raise the quota, or free space on the file system.",
 }
@@ -246,7 +246,7 @@ def changing(path: str, done: str, kind: type[QuorumError] = Refused) -> t.Itera
     except (OSError, UnicodeError) as error:
         raise kind(
             f"{path} cannot be {done}: {getattr(error, 'strerror', None) or error}.",
-            remedy=_REMEDIES.get(getattr(error, "errno", None) or 0, "Fix this."),
+            remedy=_REMEDIES.get(getattr(error, "errno", None) or 0, "Fix the cause, and run again."),
         ) from None
 
 

@@ -53,7 +53,9 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
         except socket.timeout:
             return {"waiting": True, "job": job, "progress": how_far()}
         except (OSError, ValueError):
-            raise QuorumError("The process that did this in the background was ended.", remedy="Run again.") from None
+            raise QuorumError(
+                "The background process of this task was ended before it returned a result.", remedy="Run again."
+            ) from None
     if "result" in outcome:
         return t.cast("Result", outcome["result"])
     raise QuorumError(outcome["message"], remedy=outcome["remedy"], **outcome["details"])

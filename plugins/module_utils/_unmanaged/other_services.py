@@ -66,4 +66,9 @@ def _program(pid: int) -> str:
 def _owner(name: str) -> Keeper:
     """Build the supervisor entry for a server that the product ``name`` manages."""
     problem = f"its etcd is part of {name}, which manages it"
-    return Keeper("owner", name, problem=problem, remedy="Leave it to that, and its host out of the group etcd.")
+    return Keeper(
+        "owner",
+        name,
+        problem=problem,
+        remedy="Let that product manage the server, and remove the host from the group etcd.",
+    )

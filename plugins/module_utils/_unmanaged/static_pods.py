@@ -65,9 +65,12 @@ def _keeper(words: t.Sequence[str]) -> Keeper | None:
     path = os.path.join(directory, name or moved)  # a killed run may already have moved the manifest
     problem = remedy = ""
     if kubelet is None:
-        problem, remedy = "the kubelet is down, and would not stop it", "Start the kubelet: systemctl start kubelet."
+        problem, remedy = (
+            "the kubelet is down, and so cannot stop the pod",
+            "Start the kubelet: systemctl start kubelet.",
+        )
     elif name and os.path.lexists(moved_manifest(path)):
-        problem = f"{moved_manifest(path)} exists, which is where its manifest would be kept"
+        problem = f"{moved_manifest(path)} already exists, and the pod's manifest would be moved to that path"
         remedy = f"Move {moved_manifest(path)} to another directory."
     return Keeper(KUBELET, path, problem=problem, remedy=remedy)
 

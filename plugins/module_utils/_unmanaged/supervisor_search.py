@@ -68,22 +68,22 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
     """
     if not host_data_dir(pid):
         return (
-            "its data is in the container itself, and ends with it",
-            "Replace the member by one with its data in a directory of the host.",
+            "its data is in the container itself, and would be lost with the container",
+            "Replace the member with a new member that keeps its data in a directory of the host.",
         )
     if os.path.ismount(volume_of(host_data_dir(pid)) or "/none"):
         return (
             "its volume is only mounted while the container runs",
-            "Mount the same file system at a directory of the host, and give the container that (--volume).",
+            "Mount the same file system at a host directory, and pass that directory to the container (--volume).",
         )
     if keeper.kind == KUBELET and _process.has_own_network(pid):
-        return "its pod has a network of its own", f"Set hostNetwork: true in {keeper.name}."
+        return "its pod does not use the host's network", f"Set hostNetwork: true in {keeper.name}."
     process = _process.observe(pid) if keeper.ports is not None else None
     if process is None or reaches_clients(process.environment, keeper.ports or {}):
         return "", ""
     return (
-        "no published port of the host leads to it",
-        "Publish its port where clients can use it, such as with -p 127.0.0.1:2379:2379, and let them connect there.",
+        "its client port is not published on the host",
+        "Publish the client port, for example with -p 127.0.0.1:2379:2379, and point the clients to that address.",
     )
 
 
@@ -111,7 +111,9 @@ def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand)
         problem = f"its container is run by {keeper.unit}"
         remedy = f"Set etcd_service to {keeper.unit[: -len('.service')]}."
     elif keeper.restarts and not _can_disable_restarts(keeper, run):
-        problem = f"{keeper.kind} would start its container again at the next boot, and cannot change that"
+        problem = (
+            f"{keeper.kind} would start its container again at the next boot, and cannot change the restart policy"
+        )
         remedy = f"Disable {_PODMAN_RESTART} (systemctl disable --now {_PODMAN_RESTART}), or upgrade Podman to 5.1."
     return dataclasses.replace(keeper, problem=problem, remedy=remedy)
 
@@ -144,13 +146,15 @@ def _container_of(pid: int, run: RunCommand) -> Keeper | None:
                 problem = remedy = ""
                 if scheduler:
                     problem = f"{scheduler} would start another server with its data as soon as it stops"
-                    remedy = f"Run the same container by {engine.name} alone first, without {scheduler}."
+                    remedy = f"First run the same container directly with {engine.name}, without {scheduler}."
                 elif ends_with_container(host_data_dir(pid), container):
-                    problem = f"its data is in a volume without a name, which {engine.name} deletes as soon as it stops"
-                    remedy = "Replace the member by one with its data in a directory of the host."
+                    problem = (
+                        f"its data is in an anonymous volume, which {engine.name} deletes when the container stops"
+                    )
+                    remedy = "Replace the member with a new member that keeps its data in a directory of the host."
                 elif has_own_network and shares_network(container):
-                    problem = "it has the network of another container, which would keep its ports"
-                    remedy = "Run it with a network and published ports of its own first, and the same data."
+                    problem = "it shares the network of another container, which would keep its ports in use"
+                    remedy = "First run the container with its own network and published ports, and the same data."
                 ports = published_ports(container) if has_own_network and not problem else None
                 return dataclasses.replace(keeper, problem=problem, remedy=remedy, ports=ports)
     return None
@@ -165,9 +169,9 @@ def _keeper(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
 def _unsupported_keeper(pid: int) -> Keeper:
     """Return a supervisor that prevents an adoption, for any other runtime, such as rootless Podman or runc."""
     unit = _process.unit_of(pid)
-    problem = f"it is in a container{f' of {unit}' if unit else ''} that neither Docker nor Podman of root runs"
+    problem = f"it is in a container{f' of {unit}' if unit else ''} that is not run by rootful Docker or Podman"
     data = host_data_dir(pid) or "a directory of the host"
-    remedy = f"Run the same by one of them first, or without a container, with the data in {data}."
+    remedy = f"First run the server with rootful Docker or Podman, or without a container, with the data in {data}."
     return Keeper("rootless", unit, problem=problem, remedy=remedy)
 
 

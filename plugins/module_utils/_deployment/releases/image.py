@@ -187,7 +187,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
             _verify(before, desired, engine)
             return InstallResult(changed=False, before=before, after=before)
         except _Failed as failure:
-            attempts.append(Attempt("the present image", ok=False, reason=str(failure)))
+            attempts.append(Attempt("the existing image", ok=False, reason=str(failure)))
     for source in desired.sources:
         if isinstance(source, str) and is_on_controller(source):
             raise OnController(source)
@@ -201,7 +201,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
         return InstallResult(changed=True, before=before, after=image, source=shown, attempts=tuple(attempts))
     reasons = "; ".join(f"{attempt.source} {attempt.reason}" for attempt in attempts)
     message = f"No source provided the image {desired.name}: {reasons}."
-    remedy = "Fix one of these sources, or set another one in etcd_image_sources."
+    remedy = "Fix one of these sources, or set another source in etcd_image_sources."
     if is_full(reasons):
         message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_SPACE)}. {message}"
         remedy = f"Free disk space, for example with `{engine.name} image prune`."
@@ -329,8 +329,8 @@ def trust(registry: str, ca: str, directory: str) -> None:
         text.encode("ascii")  # reject non-ASCII content now, as reading it from a file would
     except (OSError, UnicodeError) as error:
         raise ReleaseError(
-            f"The certificate authority of {registry} cannot be installed: {error}.",
-            remedy="Set it to PEM text, or to the path of a file on the host.",
+            f"The CA certificate of {registry} cannot be installed: {error}.",
+            remedy="Set the registry's ca to a certificate in PEM format, or to the path of a file on the host.",
         ) from error
     if read_text(path) != text:
         with changing(path, "written", ReleaseError):

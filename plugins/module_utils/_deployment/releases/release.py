@@ -213,8 +213,12 @@ def _refuse_other_files(dest: str) -> None:
         raise Refused(f"{dest} cannot be read: {error.strerror}.", remedy="Choose another dest.") from error
     others = sorted(entries - {"etcd", "etcdctl", "etcdutl", MANIFEST})
     if others:
-        what = "is not a directory" if others == [""] else f"contains other files than a release, such as {others[0]!r}"
+        what = (
+            "is not a directory"
+            if others == [""]
+            else f"has files that are not part of a release, such as {others[0]!r}"
+        )
         raise Refused(
             f"{dest} {what}. It was not changed.",
-            remedy="Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this one aside.",
+            remedy="Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this path aside.",
         )

@@ -53,7 +53,7 @@ def check(
         context = build_context(peer_connection(environment, on_host))
     except (QuorumError, *_UNREADABLE) as error:
         reason = error.message if isinstance(error, QuorumError) else str(error)
-        return dataclasses.replace(observed, problems=(f"no member can be asked: {reason.rstrip('.')}",))
+        return dataclasses.replace(observed, problems=(f"the other members cannot be checked: {reason.rstrip('.')}",))
     answers = survey(member, peers, context, seconds)
     related = [answer for answer in answers if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id)]
     rivals = [answer for answer in related if answer.cluster_id != member.cluster_id]

@@ -98,7 +98,7 @@ _SETTINGS = (
     "ETCD_TRUSTED_CA_FILE",
     "ETCD_PEER_TRUSTED_CA_FILE",
 )
-_NOT_PLAIN = "not a plain text file in PEM format, as etcd needs it"
+_NOT_PLAIN = "not a plain text file in PEM format, which etcd requires"
 # Longer files are bundles of public CAs, whose content the controller does not need.
 _LONGEST = 32768
 # The controller compares the collection's own CA files by content, and they include all accepted CAs.
@@ -233,7 +233,7 @@ def _problem(certificate: str, key: str) -> str:
             return f"has the key {key}, which is {_NOT_PLAIN} (openssl pkey converts it)"
         return f"does not fit its key {key}" if "MISMATCH" in str(error).upper() else f"cannot be used: {error.reason}"
     except OSError as error:
-        return f"has no key that can be read: {key}: {error.strerror or error}"
+        return f"has no readable key: {key}: {error.strerror or error}"
     return ""
 
 

@@ -111,7 +111,8 @@ class KeyDirectory:
         started = first and any(os.path.exists(os.path.join(instance, name)) for name in (BOOTSTRAP, ENVIRONMENT))
         if others or started:
             raise Refused(
-                f"Another run has set up {instance} since this one was planned.", remedy="Run again once it has ended."
+                f"Another run has set up {instance} since this run made its plan.",
+                remedy="Run again once it has ended.",
             )
 
     def correct_access(self, names: t.Iterable[str]) -> list[str]:
@@ -125,7 +126,7 @@ class KeyDirectory:
         for name in dict.fromkeys(names):
             if not os.path.lexists(self._file(name)):
                 continue
-            with self._entry(name, "given to its owner") as path, _open_regular(path) as stream:
+            with self._entry(name, "given the correct owner and mode") as path, _open_regular(path) as stream:
                 status = os.fstat(stream.fileno())
                 if self._has_access(name, status):
                     continue
@@ -155,7 +156,7 @@ class KeyDirectory:
                     is_exposed = self._is_exposed(self._file(f"{name}.key"))
                     public_keys[name] = self._public_key(path_for_children(stream.fileno()) if is_exposed else path)
             except ServiceError as error:
-                remedy = f"If {self._file(name)}.key is damaged, remove it, and run again to get a new one."
+                remedy = f"If {self._file(name)}.key is damaged, remove it, and run again to create a new key."
                 raise ServiceError(error.message, remedy=remedy) from None
         return public_keys
 
@@ -331,7 +332,8 @@ class KeyDirectory:
         program = program_path("ssh-keygen")
         if not program:
             raise Refused(
-                "There is neither openssl nor ssh-keygen to create private keys with.", remedy="Install openssl."
+                "Private keys cannot be created, because neither openssl nor ssh-keygen is installed.",
+                remedy="Install openssl.",
             )
         return program
 
@@ -340,7 +342,7 @@ class KeyDirectory:
         code, out, err = self._run(command)
         if code < 0:
             raise ServiceError(
-                f"{command[0]} was ended by signal {-code} ({signal.strsignal(-code)}).",
+                f"{command[0]} was killed by signal {-code} ({signal.strsignal(-code)}).",
                 remedy="Check that the host has free memory, and run again.",
             )
         if code != 0:

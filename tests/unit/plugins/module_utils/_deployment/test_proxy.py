@@ -139,7 +139,7 @@ def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
 
     tried(
         "module_utils/_deployment/stateless.py",
-        "Check the log, and whether another program listens at 192.0.2.1:2379.",
+        "Check the service's log, and whether another process listens at 192.0.2.1:2379.",
         lambda: run(host.world(), bad, LISTEN, timeout=5),
         correct,
     )
@@ -295,7 +295,7 @@ def test_addresses_that_are_corrected() -> None:
     )
     tried(
         "module_utils/_deployment/proxy.py",
-        "Correct it.",
+        "Correct the quoting in ExecStart.",
         lambda: start('--endpoints="192.0.2.7:2379'),
         lambda: start('--endpoints="192.0.2.7:2379"'),
     )

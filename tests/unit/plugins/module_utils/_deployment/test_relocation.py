@@ -210,7 +210,7 @@ def test_obstacles(machine: Machine, data: str, wal: str, made: str, problem: st
 
         tried(
             "module_utils/_deployment/relocation.py",
-            "Correct that, or set etcd_data_dir and wal-dir in etcd_settings to the present directories.",
+            "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories.",
             lambda: machine.carry(after),
             lambda: machine.carry(machine.before),
             *[correct] * bool(made),
@@ -325,7 +325,9 @@ def test_a_copy_of_what_a_running_server_has_open_is_older(machine: Machine) -> 
         process.communicate()
 
 
-@pytest.mark.parametrize(("ends", "text"), [((5, 5), "a copy of it, which may go"), ((5, 9), "newer data")])
+@pytest.mark.parametrize(
+    ("ends", "text"), [((5, 5), "a copy of the data. You can remove that copy"), ((5, 9), "newer data")]
+)
 def test_a_copy_beside_the_data(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, ends: tuple[int, int], text: str
 ) -> None:

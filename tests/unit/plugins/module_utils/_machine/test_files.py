@@ -35,7 +35,12 @@ def test_what_the_system_refuses(tmp_path: Path) -> None:
         lambda: write(errno.EDQUOT),
         write,
     )
-    tried("module_utils/_machine/files.py", "Fix this.", lambda: write(errno.EIO), write)
+    tried(
+        "module_utils/_machine/files.py",
+        "Fix the cause, and run again.",
+        lambda: write(errno.EIO),
+        write,
+    )
     lock = tmp_path / "lock"
     lock.symlink_to(tmp_path / "elsewhere")
 
@@ -48,4 +53,4 @@ def test_what_the_system_refuses(tmp_path: Path) -> None:
         lock.touch()
         take()
 
-    tried("module_utils/_machine/files.py", "Replace the symbolic link by the file itself.", take, replace)
+    tried("module_utils/_machine/files.py", "Replace the symbolic link with the file itself.", take, replace)

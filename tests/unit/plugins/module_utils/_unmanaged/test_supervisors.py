@@ -247,7 +247,7 @@ def test_a_container_that_another_one_would_follow() -> None:
         run_by(com_docker_swarm_task="x")
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Run the same container by docker alone first, without Nomad.",
+        "First run the same container directly with docker, without Nomad.",
         lambda: run_by(com_hashicorp_nomad_job="x"),
         run_by,
     )
@@ -264,7 +264,7 @@ def test_data_that_ends_with_its_container(monkeypatch: pytest.MonkeyPatch) -> N
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Replace the member by one with its data in a directory of the host.",
+        "Replace the member with a new member that keeps its data in a directory of the host.",
         lambda: with_data_in(f"/var/lib/docker/volumes/{'0a' * 32}/_data"),
         lambda: with_data_in("/srv/etcd"),
     )
@@ -285,7 +285,7 @@ def test_a_container_in_the_network_of_another_one(monkeypatch: pytest.MonkeyPat
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Run it with a network and published ports of its own first, and the same data.",
+        "First run the container with its own network and published ports, and the same data.",
         lambda: run_in("container:0a1b"),
         lambda: run_in("bridge", _2379=[{"HostIp": "192.0.2.1", "HostPort": "2379"}]),
     )
@@ -311,19 +311,19 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Replace the member by one with its data in a directory of the host.",
+        "Replace the member with a new member that keeps its data in a directory of the host.",
         lambda: run_with("", "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Mount the same file system at a directory of the host, and give the container that (--volume).",
+        "Mount the same file system at a host directory, and pass that directory to the container (--volume).",
         lambda: run_with(volume, "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Publish its port where clients can use it, such as with -p 127.0.0.1:2379:2379, and let them connect there.",
+        "Publish the client port, for example with -p 127.0.0.1:2379:2379, and point the clients to that address.",
         lambda: run_with("/srv/etcd"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
@@ -367,7 +367,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(_process, "unit_of", lambda _pid: "kv.service")
     keeper = supervisor_search.keeper_of(71, "etcd", engines)
     assert keeper is not None
-    assert "container of kv.service that neither Docker nor Podman of root runs" in keeper.problem
+    assert "container of kv.service that is not run by rootful Docker or Podman" in keeper.problem
     contained = {71}
     monkeypatch.setattr(_process, "servers", lambda: [71])
     monkeypatch.setattr(_process, "in_container", contained.__contains__)
@@ -387,7 +387,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Run the same by one of them first, or without a container, with the data in /var/lib/etcd.",
+        "First run the server with rootful Docker or Podman, or without a container, with the data in /var/lib/etcd.",
         adopt,
         run_by_docker,
         run_without,

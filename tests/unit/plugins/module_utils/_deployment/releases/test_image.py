@@ -128,7 +128,7 @@ def test_image_with_another_version_is_replaced(check_mode: bool) -> None:
     engine.names[NAME] = OLD
     if not check_mode:
         with pytest.raises(
-            ReleaseError, match=r": the present image contains etcd 3\.6\.14, not 3\.6\.16; .* cannot be pulled"
+            ReleaseError, match=r": the existing image contains etcd 3\.6\.14, not 3\.6\.16; .* cannot be pulled"
         ):
             reconcile(engine)
 
@@ -186,7 +186,7 @@ def test_full_disk_is_reported_with_the_engines_storage(tmp_path: Path) -> None:
 def test_one_source_is_enough() -> None:
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Fix one of these sources, or set another one in etcd_image_sources.",
+        "Fix one of these sources, or set another source in etcd_image_sources.",
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT})),
         lambda: reconcile(Fake(remote={NAME: RIGHT})),
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT}), "mirror:5000/etcd"),
@@ -307,7 +307,7 @@ def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
     assert written.stat().st_ino == before, "it is not written again"
     tried(
         "module_utils/_deployment/releases/image.py",
-        "Set it to PEM text, or to the path of a file on the host.",
+        "Set the registry's ca to a certificate in PEM format, or to the path of a file on the host.",
         lambda: trust("r.example:5000", str(tmp_path / "none.pem"), str(tmp_path)),
         lambda: trust("r.example:5000", PEM, str(tmp_path)),
         lambda: trust("r.example:5000", str(file), str(tmp_path)),

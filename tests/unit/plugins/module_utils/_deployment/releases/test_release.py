@@ -271,7 +271,7 @@ def test_directory_with_other_files_is_refused(
 
     tried(
         "module_utils/_deployment/releases/release.py",
-        "Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this one aside.",
+        "Use a separate directory for each release, such as /opt/etcd/3.6.16, or move this path aside.",
         attempt,
         move_aside,
         use_a_separate_one,

@@ -127,7 +127,7 @@ def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.Mon
 
     tried(
         "module_utils/_instance/tls/key_directory.py",
-        "If tls/client.key is damaged, remove it, and run again to get a new one.",
+        "If tls/client.key is damaged, remove it, and run again to create a new key.",
         run,
         run_without,
     )
@@ -142,7 +142,7 @@ def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
         return code, "" if code else "public key", ""
 
     directory = KeyDirectory(str(tmp_path), Owner.current(), run)
-    with pytest.raises(ServiceError, match=r"was ended by signal 9 \(Killed\)"):
+    with pytest.raises(ServiceError, match=r"was killed by signal 9 \(Killed\)"):
         directory.create_keys(["peer"])
 
     def with_memory() -> None:

@@ -24,12 +24,12 @@ from .._machine.trust import privilege_drop_for
 
 ENGINES = ("docker", "podman")
 LABEL = "quorum.etcd.service"
-GRACE = 30  # how long etcd may take to stop before it is killed
-LIMIT = 30.0
+STOP_GRACE_SECONDS = 30  # how long etcd may take to stop before it is killed
+CALL_TIMEOUT_SECONDS = 30.0
 
-_RUN = re.compile(r"(?:^|[\s/;'\"])(docker|podman)\s+run\s")
-_ON_ARM = "ETCD_UNSUPPORTED_ARCH=arm64"  # without it, etcd 3.4 does not even report its version on arm64
-_TIMED_OUT = (124, -9)  # exit codes of timeout(1) after SIGTERM and SIGKILL
+_RUN_COMMAND = re.compile(r"(?:^|[\s/;'\"])(docker|podman)\s+run\s")
+_ALLOW_ARM64 = "ETCD_UNSUPPORTED_ARCH=arm64"  # without it, etcd 3.4 does not even report its version on arm64
+_TIMEOUT_EXIT_CODES = (124, -9)  # exit codes of timeout(1) after SIGTERM and SIGKILL
 
 
 class Container(t.NamedTuple):
@@ -46,9 +46,9 @@ class Image(t.NamedTuple):
     names: tuple[str, ...]
 
 
-def engine_of(unit: str | None, run: RunCommand) -> Engine | None:
+def engine_in_command(unit: str | None, run: RunCommand) -> Engine | None:
     """Return the engine that a unit file or command line runs a container with, or ``None`` if it runs no container."""
-    match = _RUN.search(unit or "")
+    match = _RUN_COMMAND.search(unit or "")
     return Engine(match.group(1), run) if match else None
 
 
@@ -75,7 +75,7 @@ class Engine:
         words = out.strip().split("\t")
         if code or len(words) != 3 or words[2] != service or not words[0].isdigit():
             return None
-        return Container(pid=int(words[0]), image=_id(words[1]))
+        return Container(pid=int(words[0]), image=_full_image_id(words[1]))
 
     def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
         """Return the ``inspect`` output of the unmanaged containers that are running, or also ``stopped``."""
@@ -88,16 +88,16 @@ class Engine:
         _code, out, _problem = self.call("inspect", "--type=container", *containers)
         return list(json.loads(out.strip() or "[]"))
 
-    def changes_restarts(self) -> bool:
+    def can_set_restart_policy(self) -> bool:
         """Return whether the engine can change the restart policy of a container. Podman needs version 5.1 for this."""
         return "--restart" in self.call("update", "--help")[1]
 
-    def set_restarts(self, container: str, policy: str) -> None:
+    def set_restart_policy(self, container: str, policy: str) -> None:
         """Change the restart policy of a container. Do nothing if the engine does not support this.
 
         :raises ServiceError: the engine reports an error.
         """
-        if self.changes_restarts():
+        if self.can_set_restart_policy():
             self._do("update", f"--restart={policy}", container)
 
     def start_container(self, container: str) -> None:
@@ -108,13 +108,13 @@ class Engine:
         self._do("start", container)
 
     def stop_container(self, container: str) -> None:
-        """Stop a container. The engine kills it if it has not exited after ``GRACE``.
+        """Stop a container. The engine kills it if it has not exited after ``STOP_GRACE_SECONDS``.
 
         :raises ServiceError: the container does not stop.
         """
-        self._do("stop", f"--time={GRACE}", container, timeout=GRACE + 10)
+        self._do("stop", f"--time={STOP_GRACE_SECONDS}", container, timeout=STOP_GRACE_SECONDS + 10)
 
-    def _do(self, verb: str, *words: str, timeout: float = LIMIT) -> None:
+    def _do(self, verb: str, *words: str, timeout: float = CALL_TIMEOUT_SECONDS) -> None:
         """Run a subcommand of the engine, and raise ``ServiceError`` if it fails."""
         code, out, problem = self.call(verb, *words, timeout=timeout)
         if code:
@@ -129,7 +129,7 @@ class Engine:
         for words in (line.split("\t") for line in out.splitlines() if code == 0):
             if len(words) != 4:
                 continue
-            image = _id(words[0])
+            image = _full_image_id(words[0])
             if words[3].startswith("sha256:"):
                 digests.setdefault(image, []).append(words[3])
             try:
@@ -178,7 +178,7 @@ class Engine:
         identifier, *digests = out.strip().split("\t")
         if code or not identifier:
             return "", ()
-        return _id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
+        return _full_image_id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
 
     def storage(self) -> str:
         """Return the directory in which the engine stores its images."""
@@ -193,9 +193,9 @@ class Engine:
         """
         code, out, problem = self.call(
             *("run", "--rm", "--network=none", "--read-only", "--log-driver=none", "--entrypoint=etcd"),
-            *(f"--env={_ON_ARM}", image, "--version"),
+            *(f"--env={_ALLOW_ARM64}", image, "--version"),
         )
-        return (_told_version(out), "") if code == 0 else ("", problem or out)
+        return (_parse_version_output(out), "") if code == 0 else ("", problem or out)
 
     def stop(self, service: str) -> None:
         """Stop the managed container of a service, if it is still running.
@@ -204,7 +204,7 @@ class Engine:
         """
         if self.container(service) is None:
             return
-        code, out, problem = self.call("stop", f"--time={GRACE}", service, timeout=GRACE + 10)
+        code, out, problem = self.call("stop", f"--time={STOP_GRACE_SECONDS}", service, timeout=STOP_GRACE_SECONDS + 10)
         container = self.container(service) if code else None
         if container is not None and container.pid:
             raise ServiceError(
@@ -222,7 +222,7 @@ class Engine:
         code, options, _problem = self.call("info", "--format={{.SecurityOptions}}")
         return code != 0 or "selinux" in options
 
-    def call(self, *words: str, timeout: float = LIMIT) -> tuple[int, str, str]:
+    def call(self, *words: str, timeout: float = CALL_TIMEOUT_SECONDS) -> tuple[int, str, str]:
         """Run the engine's client with these arguments, and return its exit code, stdout and stderr.
 
         The exit code is 127 if the engine is not installed.
@@ -234,7 +234,7 @@ class Engine:
         limit = ["timeout", "--kill-after=5", f"{timeout:g}"]
         # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
         code, out, problem = self._run([*limit, "/bin/sh", "-c", 'exec "$0" "$@"', self.name, *words])
-        if code in _TIMED_OUT:
+        if code in _TIMEOUT_EXIT_CODES:
             command = " ".join(word for word in (self.name, *words) if not word.startswith("-"))
             raise ServiceError(
                 f"`{command}` timed out after {timeout:g} s.",
@@ -273,9 +273,9 @@ class Programs:
             return self._engine.version(image)[0] if self._engine and image else ""
         # With a shell in between, a binary that cannot be executed causes an exit code instead of an exception.
         binary = os.path.join(release, "etcd")
-        command = ["/bin/sh", "-c", f'{_ON_ARM} exec "$0" --version', binary]
+        command = ["/bin/sh", "-c", f'{_ALLOW_ARM64} exec "$0" --version', binary]
         code, out, _problem = self._run([*privilege_drop_for(binary), *command])
-        return _told_version(out) if code == 0 else ""
+        return _parse_version_output(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:
         """Return the image ID of a release, an empty string if the image is missing, or ``None`` for a directory."""
@@ -285,12 +285,12 @@ class Programs:
         return self._engine.image_id(release) if self._engine and not release.startswith("/") else None
 
 
-def _told_version(out: str) -> str:
+def _parse_version_output(out: str) -> str:
     """Extract the version from the output of ``etcd --version``. Return an empty string if it has no version."""
     match = re.search(r"^etcd Version: (\S+)", out, re.MULTILINE)
     return match.group(1) if match else ""
 
 
-def _id(text: str) -> str:
+def _full_image_id(text: str) -> str:
     """Return an image ID with the prefix ``sha256:``, which Podman often omits."""
     return text if text.startswith("sha256:") else f"sha256:{text}"

@@ -53,18 +53,18 @@ from .._core.text import printable
 from .._machine.files import changing, list_directory, read_text, remove_file, remove_whole, sync, write_whole
 from .._machine.locks import directory_lock
 from .._machine.pinned_paths import open_pinned
-from .._machine.service_user import make_public
+from .._machine.service_user import make_public_directory
 from .._machine.trust import is_changeable
 from .host_tool.launcher import COMMAND as AWAY
-from .host_tool.launcher import AwayCommand
-from .package_guard import SCRIPTED, PackageGuard
+from .host_tool.launcher import DrainCommand
+from .package_guard import RPM_SCRIPTS_DIRECTORY, PackageGuard
 
 # --- The change log of an instance ---
 
-FILE = "changes.log"
-_KEPT = 20
-_TIME = "%Y-%m-%dT%H:%M:%SZ"
-_RUN = re.compile(r"(.*) \[run ([0-9a-f]+)\]\Z")
+CHANGE_LOG = "changes.log"
+_MAX_LOGGED_CHANGES = 20
+_TIMESTAMP_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
+_RUN_ID_SUFFIX = re.compile(r"(.*) \[run ([0-9a-f]+)\]\Z")
 
 
 def note_change(config_dir: str, text: str, now: float, run: str | None = None) -> None:
@@ -72,26 +72,26 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
 
     ``run`` is the ID of the run that made the change. Write errors, such as a full disk, are ignored.
     """
-    path = os.path.join(config_dir, FILE)
-    line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIME}} {printable(' '.join(text.split()))}"
+    path = os.path.join(config_dir, CHANGE_LOG)
+    line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIMESTAMP_FORMAT}} {printable(' '.join(text.split()))}"
     line += f" [run {run}]" if run else ""
-    lines = [*read_text(path).splitlines(), line][-_KEPT:]
+    lines = [*read_text(path).splitlines(), line][-_MAX_LOGGED_CHANGES:]
     with contextlib.suppress(OSError):
         write_whole(path, "".join(f"{each}\n" for each in lines), 0o644)
 
 
 def past_changes(config_dir: str) -> tuple[PastChange, ...]:
     """Return the entries of the instance's ``changes.log``, oldest first."""
-    return tuple(_parsed(read_text(os.path.join(config_dir, FILE)).splitlines()))
+    return tuple(_parse_change_log(read_text(os.path.join(config_dir, CHANGE_LOG)).splitlines()))
 
 
-def _parsed(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
+def _parse_change_log(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
     """Parse lines of ``changes.log``, and skip lines that do not start with a timestamp."""
     for line in lines:
         moment, _blank, text = line.partition(" ")
         with contextlib.suppress(ValueError):  # the file was edited by hand
-            time = dt.datetime.strptime(moment, _TIME).replace(tzinfo=dt.timezone.utc).timestamp()
-            known = _RUN.match(text)
+            time = dt.datetime.strptime(moment, _TIMESTAMP_FORMAT).replace(tzinfo=dt.timezone.utc).timestamp()
+            known = _RUN_ID_SUFFIX.match(text)
             yield PastChange(time, *known.groups()) if known else PastChange(time, text)
 
 
@@ -101,22 +101,22 @@ ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, PREVIOUS = "etcd.env", "bootstrap.env"
 CONTAINER = "container.env"
 ADOPTED = "adopted"
 COMMAND = "etcdctl"
-PROGRAMS = "programs"  # binaries that were copied out of a container image
+EXTRACTED_BINARIES = "programs"  # binaries that were copied out of a container image
 _CONTAINER_KEYS = ("QUORUM_IMAGE", "QUORUM_IMAGE_ID", "QUORUM_USER")
-_ID = "sha256:"
-UNIT, VERSION, UNMANAGED, KEEPER, LISTENERS = "unit", "version", "unmanaged", "keeper", "listeners.env"
+_IMAGE_ID_PREFIX = "sha256:"
+UNIT, VERSION, UNMANAGED, SUPERVISOR, LISTENERS = "unit", "version", "unmanaged", "keeper", "listeners.env"
 # The connection settings of an unmanaged server, with etcd's defaults. An adopted server can return to its previous
 # unit only if it still communicates in the same way.
-_LISTENING = {
+_CONNECTION_DEFAULTS = {
     "ETCD_LISTEN_CLIENT_URLS": "http://localhost:2379",
     "ETCD_LISTEN_PEER_URLS": "http://localhost:2380",
     "ETCD_PEER_CERT_FILE": "",
     "ETCD_PEER_KEY_FILE": "",
     "ETCD_PEER_TRUSTED_CA_FILE": "",
 }
-_FORMER_NAMES = {PREVIOUS: "former", UNIT: "definition", UNMANAGED: "foreign"}  # names that earlier releases used
+_LEGACY_NAMES = {PREVIOUS: "former", UNIT: "definition", UNMANAGED: "foreign"}  # names that earlier releases used
 # Entries that a run cannot regenerate from the inventory. An entry is ignored if another user could have changed it.
-RECORDS = (BOOTSTRAP, PREVIOUS, _FORMER_NAMES[PREVIOUS], ADOPTED, PROGRAMS, SCRIPTED)
+RECORDS = (BOOTSTRAP, PREVIOUS, _LEGACY_NAMES[PREVIOUS], ADOPTED, EXTRACTED_BINARIES, RPM_SCRIPTS_DIRECTORY)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -174,7 +174,7 @@ class Files:
     container: t.Callable[[str], str] | None = None
     command: _etcdctl_wrapper.Command | None = None
     guard: PackageGuard | None = None
-    away: AwayCommand | None = None
+    away: DrainCommand | None = None
 
     @property
     def _dialect(self) -> _environment.Dialect:
@@ -203,7 +203,7 @@ class Files:
         with contextlib.ExitStack() as stack:
             with changing(self.config_dir, "locked", DataError):
                 if make:
-                    make_public(self.config_dir)
+                    make_public_directory(self.config_dir)
                 try:
                     if os.path.isdir(self.config_dir):
                         stack.enter_context(directory_lock(self.config_dir, limit=limit))
@@ -282,7 +282,7 @@ class Files:
             if os.path.lexists(link) or os.path.realpath(self.path(RELEASE)) == os.path.realpath(directory):
                 return False
             if not self.dry:
-                make_public(directory)
+                make_public_directory(directory)
                 os.symlink(self.path(COMMAND), link)
         return True
 
@@ -293,7 +293,7 @@ class Files:
         for path, (text, mode) in self.guard.files.items():
             with changing(path, "written", DataError):
                 if not self.dry:
-                    make_public(os.path.dirname(path))
+                    make_public_directory(os.path.dirname(path))
                     write_whole(path, text, mode)
         return True
 
@@ -324,7 +324,7 @@ class Files:
             if release == target and self._has_trusted_release():
                 return False
             if not self.dry:
-                make_public(self.config_dir)
+                make_public_directory(self.config_dir)
                 _write_release(self.config_dir, target)
         return True
 
@@ -368,7 +368,7 @@ class Files:
         with changing(previous, "written", DataError):
             if self.has_previous() or self.dry:
                 return
-            make_public(self.config_dir)
+            make_public_directory(self.config_dir)
             temporary = tempfile.mkdtemp(prefix=f".{PREVIOUS}.", dir=self.config_dir)
             try:
                 saved = {
@@ -376,8 +376,8 @@ class Files:
                     UNIT: unit,
                     VERSION: version or None,
                     UNMANAGED: "" if unmanaged else None,
-                    KEEPER: json.dumps(encode(keeper)) if keeper is not None else None,
-                    LISTENERS: render_quoted(_listeners(settings)) if settings else None,
+                    SUPERVISOR: json.dumps(encode(keeper)) if keeper is not None else None,
+                    LISTENERS: render_quoted(_connection_settings(settings)) if settings else None,
                 }
                 for name, text in saved.items():
                     if text is not None:
@@ -394,7 +394,7 @@ class Files:
 
     def previous(self) -> PreviousFiles | None:
         """Return the configuration that an unfinished update has replaced, or ``None`` if no update is unfinished."""
-        return self._saved(_existing(self.config_dir, PREVIOUS))
+        return self._saved(_current_or_legacy_path(self.config_dir, PREVIOUS))
 
     def former(self) -> PreviousFiles | None:
         """Return how the server ran before it was adopted, or ``None`` if it was never adopted.
@@ -428,11 +428,11 @@ class Files:
             return PreviousFiles(
                 environment=_read(os.path.join(previous, ENVIRONMENT)),
                 release=_read_release(previous),
-                unit=_read(_existing(previous, UNIT)),
+                unit=_read(_current_or_legacy_path(previous, UNIT)),
                 version=_read(os.path.join(previous, VERSION)) or "",
                 began=began,
-                unmanaged=os.path.exists(_existing(previous, UNMANAGED)),
-                keeper=_read_keeper(os.path.join(previous, KEEPER)),
+                unmanaged=os.path.exists(_current_or_legacy_path(previous, UNMANAGED)),
+                keeper=_read_supervisor(os.path.join(previous, SUPERVISOR)),
                 listeners=parse(_read(os.path.join(previous, LISTENERS)) or ""),
             )
 
@@ -457,7 +457,7 @@ class Files:
 
     def drop_previous(self) -> bool:
         """Remove ``previous/``, and return whether it existed."""
-        previous = _existing(self.config_dir, PREVIOUS)
+        previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         with changing(previous, "removed", DataError):
             if self.dry:
                 return self.has_previous()
@@ -481,7 +481,7 @@ class Files:
         if previous is not None and previous.unmanaged and not was_lost and not self.dry:
             with changing(self.path(ADOPTED), "written", DataError):
                 self._remove([self.path(ADOPTED)])  # from an earlier adoption
-                os.rename(_existing(self.config_dir, PREVIOUS), self.path(ADOPTED))
+                os.rename(_current_or_legacy_path(self.config_dir, PREVIOUS), self.path(ADOPTED))
                 sync(self.config_dir)
             return True
         return self.drop_previous()
@@ -511,7 +511,7 @@ class Files:
 
     def _remove_directories(self) -> bool:
         """Remove the extracted binaries, ``adopted/`` and ``package-scripts/``. Return whether any existed."""
-        return self._remove(map(self.path, (PROGRAMS, ADOPTED, SCRIPTED)))
+        return self._remove(map(self.path, (EXTRACTED_BINARIES, ADOPTED, RPM_SCRIPTS_DIRECTORY)))
 
     def _remove_certificates(self, used: t.Collection[str] = ()) -> bool:
         """Remove the certificates and keys that the collection manages, and their directory if it is then empty.
@@ -535,8 +535,8 @@ class Files:
 
     def is_managed(self) -> bool:
         """Return whether the collection manages the server. This is false before and during an adoption."""
-        previous = _existing(self.config_dir, PREVIOUS)
-        if not os.path.exists(self.path(ENVIRONMENT)) or os.path.exists(_existing(previous, UNMANAGED)):
+        previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
+        if not os.path.exists(self.path(ENVIRONMENT)) or os.path.exists(_current_or_legacy_path(previous, UNMANAGED)):
             return False
         try:
             return not self.has_other_environment()
@@ -552,12 +552,22 @@ class Files:
 
     def has_previous(self) -> bool:
         """Return whether a trusted ``previous/`` exists, which means that an update has begun and not yet succeeded."""
-        previous = _existing(self.config_dir, PREVIOUS)
+        previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         return os.path.isdir(previous) and not is_untrusted_record(previous)
 
     def sweep(self) -> None:
         """Remove the temporary files that a killed run has left in the configuration directory."""
-        names = (FILE, AWAY, ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, CONTAINER, PREVIOUS, _FORMER_NAMES[PREVIOUS])
+        names = (
+            CHANGE_LOG,
+            AWAY,
+            ENVIRONMENT,
+            BOOTSTRAP,
+            ETCDCTL,
+            RELEASE,
+            CONTAINER,
+            PREVIOUS,
+            _LEGACY_NAMES[PREVIOUS],
+        )
         ours = tuple(f".{name}." for name in names)
         self._remove(self.path(name) for name in list_directory(self.config_dir) if name.startswith(ours))
 
@@ -566,7 +576,7 @@ class Files:
 
         Return whether any of these files existed. Nothing is removed if another tool has written ``etcd.env``.
         """
-        paths = [self.path(name) for name in (FILE, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
+        paths = [self.path(name) for name in (CHANGE_LOG, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
         link = self.command.link if self.command is not None else ""
         if os.path.islink(link) and os.readlink(link) == self.path(COMMAND):
             paths.insert(0, link)
@@ -595,7 +605,7 @@ class Files:
             if _read(path) == text and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
                 return False
             if not self.dry:
-                make_public(self.config_dir)
+                make_public_directory(self.config_dir)
                 write_whole(path, text, mode)
         return True
 
@@ -614,7 +624,7 @@ def _is_untrusted(path: str) -> bool:
 
 def release_name(release: str | None) -> str | None:
     """Return a release as the desired state names it: a directory unchanged, or an image without its ID and user."""
-    return release if release is None else release.partition(f" {_ID}")[0]
+    return release if release is None else release.partition(f" {_IMAGE_ID_PREFIX}")[0]
 
 
 def release_file(release: str) -> str:
@@ -622,9 +632,9 @@ def release_file(release: str) -> str:
     return RELEASE if release.startswith("/") else CONTAINER
 
 
-def _existing(directory: str, name: str) -> str:
+def _current_or_legacy_path(directory: str, name: str) -> str:
     """Return the path of ``name`` in a directory, or the path with its legacy name if only that path exists."""
-    path, former = os.path.join(directory, name), os.path.join(directory, _FORMER_NAMES[name])
+    path, former = os.path.join(directory, name), os.path.join(directory, _LEGACY_NAMES[name])
     return former if os.path.exists(former) and not os.path.exists(path) else path
 
 
@@ -637,14 +647,14 @@ def _read(path: str) -> str | None:
         return None
 
 
-def _read_keeper(path: str) -> Keeper | None:
+def _read_supervisor(path: str) -> Keeper | None:
     text = _read(path)
     return decode(Keeper, json.loads(text)) if text else None
 
 
-def _listeners(settings: t.Mapping[str, str]) -> dict[str, str]:
+def _connection_settings(settings: t.Mapping[str, str]) -> dict[str, str]:
     """Return the listen URLs and peer TLS files in ``settings``, with etcd's defaults for unset URLs."""
-    values = {name: settings.get(name) or default for name, default in _LISTENING.items()}
+    values = {name: settings.get(name) or default for name, default in _CONNECTION_DEFAULTS.items()}
     return {name: value for name, value in values.items() if value}
 
 

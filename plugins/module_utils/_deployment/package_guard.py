@@ -23,17 +23,17 @@ import typing as t
 
 from .._machine.files import read_text
 
-PROGRAM, SCRIPTED = "package-guard", "package-scripts"
+PROGRAM, RPM_SCRIPTS_DIRECTORY = "package-guard", "package-scripts"
 _PACKAGES = ("etcd-server", "etcd")
 
 # dpkg aborts if a hook fails, so these hooks always succeed.
-_HOOKS = """\
+_DPKG_HOOKS = """\
 # Written by quorum.etcd, whose server has the names of Debian's package: see the program.
 pre-invoke=[ ! -x {0} ] || {0} before || :
 post-invoke=[ ! -x {0} ] || {0} after || :
 """
 
-_PROGRAM = r"""#!/bin/sh
+_DPKG_HOOK_SCRIPT = r"""#!/bin/sh
 # Written by quorum.etcd; dpkg runs it before and after its work. Keeps the scripts of Debian's package from the server.
 policy=/usr/sbin/policy-rc.d
 kept=/usr/bin/.etcd.quorum
@@ -67,12 +67,12 @@ after)
 esac 2>/dev/null
 """
 
-_MACROS = """\
+_RPM_MACROS = """\
 # Written by quorum.etcd: scripts of packages find the systemctl in this directory first.
 %_install_script_path {}:/sbin:/bin:/usr/sbin:/usr/bin:/usr/X11R6/bin
 """
 
-_SYSTEMCTL = """\
+_SYSTEMCTL_WRAPPER = """\
 #!/bin/sh
 # Written by quorum.etcd, which manages etcd.service: no script of a package may stop, restart or disable it.
 case " $* " in
@@ -82,7 +82,7 @@ esac
 """
 
 
-_EXCEPTION = """\
+_NEEDRESTART_EXCLUSION = """\
 # Written by quorum.etcd: members restart one at a time. needrestart still says so if this one should.
 $nrconf{{override_rc}}{{'^{}\\.service$'}} = 0;
 """
@@ -106,20 +106,20 @@ class PackageGuard:
         # Each script is listed, and so written, before the file that activates it. A script alone does no harm.
         if has_names and self._has("etc/dpkg/dpkg.cfg.d"):
             program = os.path.join(config_dir, PROGRAM)
-            self._scripts[program] = (_PROGRAM.replace("CONFIG_DIR", config_dir), 0o755)
-            self._scripts[os.path.join(root, "etc/dpkg/dpkg.cfg.d", name)] = (_HOOKS.format(program), 0o644)
+            self._scripts[program] = (_DPKG_HOOK_SCRIPT.replace("CONFIG_DIR", config_dir), 0o755)
+            self._scripts[os.path.join(root, "etc/dpkg/dpkg.cfg.d", name)] = (_DPKG_HOOKS.format(program), 0o644)
         if has_names and self._has("etc/rpm") and not self._has("etc/zypp"):  # SUSE's scripts do not use the PATH
-            directory = os.path.join(config_dir, SCRIPTED)
-            self._scripts[os.path.join(directory, "systemctl")] = (_SYSTEMCTL, 0o755)
-            self._scripts[os.path.join(root, f"etc/rpm/macros.{name}")] = (_MACROS.format(directory), 0o644)
+            directory = os.path.join(config_dir, RPM_SCRIPTS_DIRECTORY)
+            self._scripts[os.path.join(directory, "systemctl")] = (_SYSTEMCTL_WRAPPER, 0o755)
+            self._scripts[os.path.join(root, f"etc/rpm/macros.{name}")] = (_RPM_MACROS.format(directory), 0o644)
         self.files = dict(self._scripts)
         if self._has("etc/needrestart/conf.d"):
             exception = os.path.join(root, "etc/needrestart/conf.d", f"{name}.conf")
-            self.files[exception] = (_EXCEPTION.format(re.escape(service)), 0o644)
+            self.files[exception] = (_NEEDRESTART_EXCLUSION.format(re.escape(service)), 0o644)
 
     def missing(self) -> bool:
         """Return whether any guard file that this machine needs is missing or has different content."""
-        return _differ(self.files)
+        return _any_file_differs(self.files)
 
     def threat(self) -> str:
         """Return the name of an installed package whose scripts could harm the server, or an empty string.
@@ -130,9 +130,15 @@ class PackageGuard:
         if not self._has_names:
             return ""
         if self._has("etc/dpkg/dpkg.cfg.d"):
-            places = {f"var/lib/dpkg/info/{name}.postrm": name for name in _PACKAGES} if _differ(self._scripts) else {}
+            places = (
+                {f"var/lib/dpkg/info/{name}.postrm": name for name in _PACKAGES}
+                if _any_file_differs(self._scripts)
+                else {}
+            )
         else:
-            is_kept = self._scripts and not _differ(self._scripts) and os.path.realpath(self._release) != "/usr/bin"
+            is_kept = (
+                self._scripts and not _any_file_differs(self._scripts) and os.path.realpath(self._release) != "/usr/bin"
+            )
             places = {} if is_kept else {"usr/lib/systemd/system/etcd.service": "etcd"}
         return next((name for path, name in places.items() if self._has(path)), "")
 
@@ -140,6 +146,6 @@ class PackageGuard:
         return os.path.exists(os.path.join(self._root, path))
 
 
-def _differ(files: t.Mapping[str, tuple[str, int]]) -> bool:
+def _any_file_differs(files: t.Mapping[str, tuple[str, int]]) -> bool:
     """Return whether any of these files is missing or does not have the given content. Modes are not compared."""
     return any(read_text(path) != text for path, (text, _mode) in files.items())

@@ -21,8 +21,8 @@ from .._machine.files import held, read_text, remove_file
 from .._machine.waiting import look_until
 from .service import Service, write_text
 
-_GRACE = 10.0
-_TAIL = 256 * 1024
+_GRACE_SECONDS = 10.0
+_LOG_TAIL_BYTES = 256 * 1024
 
 
 class ProcfileService(Service):
@@ -69,7 +69,7 @@ class ProcfileService(Service):
 
     def unit(self) -> str | None:
         """Return the entry's line, including ``ENTRY:`` but not the newline, or ``None`` if there is no entry."""
-        return next(filter(self._is_ours, read_text(self.path).splitlines()), None)
+        return next(filter(self._is_own_line, read_text(self.path).splitlines()), None)
 
     def write_unit(self, unit: str | None) -> bool:
         """Write the entry's line, or remove it if ``unit`` is ``None``. Return whether the Procfile has changed.
@@ -81,7 +81,7 @@ class ProcfileService(Service):
         """
         if unit is not None:
             unit = unit.rstrip("\n")
-            if "\n" in unit or not self._is_ours(unit):
+            if "\n" in unit or not self._is_own_line(unit):
                 raise InvalidInput(
                     f"The Procfile entry of {self.name} is not a single line that begins with `{self.name}:`.",
                     remedy=f"Use `{self.name}: COMMAND`.",
@@ -93,7 +93,7 @@ class ProcfileService(Service):
             after = []
             missing = unit
             for line in before:
-                if not self._is_ours(line):
+                if not self._is_own_line(line):
                     after.append(line)
                 elif missing is not None:
                     after.append(line if line.splitlines() == [missing] else f"{missing}\n")
@@ -177,14 +177,14 @@ class ProcfileService(Service):
             runner, server = self._find()
             if not runner and not server:
                 break
-            whole = self._whole_runner(server)
+            whole = self._find_shared_runner(server)
             if whole:
                 raise ServiceError(
                     f"{self.name} runs under process {whole}, which runs all entries of {self.path} and would stop "
                     "them all.",
                     remedy=f"Stop that process (kill -INT {whole}) and run again: each entry then gets its own runner.",
                 )
-            self._end(self._family(runner, server), first=server or runner)
+            self._terminate(self._processes_to_stop(runner, server), first=server or runner)
         with contextlib.suppress(OSError):
             os.unlink(self.pid_path)
 
@@ -197,7 +197,7 @@ class ProcfileService(Service):
             if os.stat(self.log_path).st_mtime < since:
                 return ()
             with open(self.log_path, "rb") as stream:
-                stream.seek(max(0, os.fstat(stream.fileno()).st_size - _TAIL))
+                stream.seek(max(0, os.fstat(stream.fileno()).st_size - _LOG_TAIL_BYTES))
                 text = stream.read().decode(errors="replace")
         except OSError:
             return ()
@@ -214,12 +214,12 @@ class ProcfileService(Service):
 
     def _find(self) -> tuple[int, int]:
         """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running."""
-        runner = self._noted_pid()
+        runner = self._read_pid_file()
         if not self._is_runner(runner):
             runner = 0
         if runner:
             for pid in _process.below(runner, root=self._root):
-                if self._runs(pid) and _process.is_etcd(pid, root=self._root):
+                if self._is_alive(pid) and _process.is_etcd(pid, root=self._root):
                     return runner, pid
         return runner, self._orphan()
 
@@ -227,7 +227,7 @@ class ProcfileService(Service):
         """Return the PID of this entry's etcd if it is not a descendant of the recorded runner, or 0."""
         program = (self.unit() or "").split()[-1:]
         for pid in _process.every(root=self._root):
-            if not _process.is_etcd(pid, root=self._root) or not self._works_here(pid) or not self._runs(pid):
+            if not _process.is_etcd(pid, root=self._root) or not self._is_in_directory(pid) or not self._is_alive(pid):
                 continue
             mark = _process.environment(pid, root=self._root).get(self._MARK)
             called = list(_process.arguments(pid, root=self._root)[:1])
@@ -235,7 +235,7 @@ class ProcfileService(Service):
                 return pid
         return 0
 
-    def _family(self, runner: int, server: int) -> dict[int, int]:
+    def _processes_to_stop(self, runner: int, server: int) -> dict[int, int]:
         """Return the processes that a stop must end, as a mapping from PID to start time in clock ticks.
 
         These are the runner, its descendants, etcd, and runner processes above etcd that a killed runner has left
@@ -244,41 +244,41 @@ class ProcfileService(Service):
         pids = {runner, server} - {0}
         if runner:
             pids.update(_process.below(runner, root=self._root))
-        pids.update(pid for pid in self._above(server) if self._is_runner(pid))
+        pids.update(pid for pid in self._ancestors(server) if self._is_runner(pid))
         statuses = {pid: _process.stat(pid, root=self._root) for pid in pids}
         return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
 
-    def _above(self, pid: int) -> list[int]:
+    def _ancestors(self, pid: int) -> list[int]:
         """Return the PIDs of the ancestors of a process, except for PID 1."""
-        return [above for above in _process.above(pid, root=self._root) if above > 1] if pid else []
+        return [above for above in _process.ancestors(pid, root=self._root) if above > 1] if pid else []
 
-    def _whole_runner(self, server: int) -> int:
+    def _find_shared_runner(self, server: int) -> int:
         """Return the PID of the outermost ancestor of ``server`` that runs the whole Procfile, or 0."""
         runner = 0
-        for pid in self._above(server):
+        for pid in self._ancestors(server):
             words = " ".join(_process.arguments(pid, root=self._root)).split()
-            if self._works_here(pid) and words[-1:] == ["start"]:
+            if self._is_in_directory(pid) and words[-1:] == ["start"]:
                 runner = pid
         return runner
 
     def _is_runner(self, pid: int) -> bool:
         """Return whether a process is alive and runs ``start ENTRY`` in the Procfile's directory."""
-        if not pid or not self._runs(pid) or not self._works_here(pid):
+        if not pid or not self._is_alive(pid) or not self._is_in_directory(pid):
             return False
         # Node.js joins its arguments into one string
         words = " ".join(_process.arguments(pid, root=self._root)).split()
         return ["start", self.name] in (words[i : i + 2] for i in range(len(words)))
 
-    def _runs(self, pid: int) -> bool:
+    def _is_alive(self, pid: int) -> bool:
         """Return whether a process exists and is not a zombie."""
         status = _process.stat(pid, root=self._root)
         return status is not None and status.alive
 
-    def _works_here(self, pid: int) -> bool:
+    def _is_in_directory(self, pid: int) -> bool:
         """Return whether the working directory of a process is the Procfile's directory."""
-        return _process.directory(pid, root=self._root) == os.path.realpath(self._directory)
+        return _process.working_directory(pid, root=self._root) == os.path.realpath(self._directory)
 
-    def _noted_pid(self) -> int:
+    def _read_pid_file(self) -> int:
         """Return the PID in the PID file, or 0 if the file is missing or invalid."""
         text = read_text(self.pid_path).strip()
         return int(text) if re.match(r"\d{1,9}\Z", text) else 0
@@ -296,22 +296,22 @@ class ProcfileService(Service):
         return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
 
     def _wait_for_pid_file(self) -> None:
-        if not look_until(lambda: os.path.exists(self.pid_path), bool, _GRACE, 0.005):
+        if not look_until(lambda: os.path.exists(self.pid_path), bool, _GRACE_SECONDS, 0.005):
             raise ServiceError(
                 f"`{self._runner} start {self.name}` did not start in {self._directory}.",
                 remedy=f"Check {self.log_path}.",
             )
 
-    def _end(self, family: t.Mapping[int, int], *, first: int) -> None:
+    def _terminate(self, family: t.Mapping[int, int], *, first: int) -> None:
         """Send SIGTERM to the process ``first``, then SIGKILL to the whole ``family`` if it does not exit in time.
 
         :raises ServiceError: a process survives SIGKILL.
         """
         self._signal([first], family, signal.SIGTERM)
-        if self._has_ended(family):
+        if self._wait_for_exit(family):
             return
         self._signal(list(family), family, signal.SIGKILL)
-        if not self._has_ended(family):
+        if not self._wait_for_exit(family):
             raise ServiceError(
                 f"{self.name} in {self._directory} does not exit, even after SIGKILL: process {first}.",
                 remedy="Check whether its disk hangs.",
@@ -320,7 +320,7 @@ class ProcfileService(Service):
     def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
         """Send a signal to each of the ``pids`` that is still the process recorded in ``family``."""
         for pid in pids:
-            if pid not in family or not self._is_still(pid, family[pid]):
+            if pid not in family or not self._is_same_process(pid, family[pid]):
                 continue
             try:
                 os.kill(pid, number)
@@ -332,18 +332,21 @@ class ProcfileService(Service):
                     remedy="Run as the user that started it, or as root.",
                 ) from error
 
-    def _has_ended(self, family: t.Mapping[int, int]) -> bool:
+    def _wait_for_exit(self, family: t.Mapping[int, int]) -> bool:
         """Wait up to the grace period for all of these processes to exit, and return whether they did."""
         return look_until(
-            lambda: not any(self._is_still(pid, ticks) for pid, ticks in family.items()), bool, _GRACE, 0.02
+            lambda: not any(self._is_same_process(pid, ticks) for pid, ticks in family.items()),
+            bool,
+            _GRACE_SECONDS,
+            0.02,
         )
 
-    def _is_still(self, pid: int, ticks: int) -> bool:
+    def _is_same_process(self, pid: int, ticks: int) -> bool:
         """Return whether a process is alive and has this start time, so that its PID has not been reused."""
         status = _process.stat(pid, root=self._root)
         return status is not None and status.alive and status.ticks == ticks
 
-    def _is_ours(self, line: str) -> bool:
+    def _is_own_line(self, line: str) -> bool:
         """Return whether a line of the Procfile defines this entry."""
         return line.startswith(f"{self.name}:")
 

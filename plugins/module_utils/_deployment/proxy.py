@@ -36,7 +36,7 @@ def run(
     :raises ServiceError: systemd fails.
     """
     _check_addresses(unit, listen)
-    return _stateless.run(world, unit, _credentials(world, unit), listen, timeout=timeout)
+    return _stateless.run(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
@@ -44,12 +44,12 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
 
     :raises InvalidInput: the proxy would connect to itself, or would advertise an address that clients cannot reach.
     """
-    flags = parse_flags(_command(unit))
+    flags = parse_flags(_exec_start_words(unit))
     host, port = listen
     for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
         if endpoint.endswith(f":{port}") and meet(host_of(endpoint), host):
             raise InvalidInput(
-                f"{endpoint} is the proxy itself, which listens at {_stateless.shown(listen)}.",
+                f"{endpoint} is the proxy itself, which listens at {_stateless.format_address(listen)}.",
                 remedy="Remove it from proxy_endpoints, or set proxy_port.",
             )
     advertised = flags.get("ETCD_ADVERTISE_CLIENT_URL", "")
@@ -61,7 +61,7 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
         )
 
 
-def _command(unit: str) -> list[str]:
+def _exec_start_words(unit: str) -> list[str]:
     """Return the words of the unit's ``ExecStart`` command, which may span several lines.
 
     :raises InvalidInput: a quote is not closed.
@@ -75,7 +75,7 @@ def _command(unit: str) -> list[str]:
         ) from error
 
 
-def _credentials(world: _stateless.World, unit: str) -> bytes:
+def _credential_digests(world: _stateless.World, unit: str) -> bytes:
     """Return the concatenated SHA-256 digests of the files that the unit loads with ``LoadCredential=``.
 
     :raises InvalidInput: a file cannot be read. In check mode, such files are ignored instead.

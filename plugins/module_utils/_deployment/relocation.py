@@ -34,27 +34,27 @@ from .._machine.files import (
     changing,
     existing_directory,
     names_in,
+    open_nofollow,
     read_text,
     remove_file,
     require_regular,
     sync,
-    unlinked,
     write_whole,
 )
-from .._machine.mounts import is_below, missing_mounts, mounts
+from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import Owner, make_directory, refuse_foreign_link
 from .files import ADOPTED, PREVIOUS, Files
 
-_MOVES = "moves.json"
-_ORIGIN = "places.json"
-_TEMPORARY = ".tmp"  # etcd ignores files with this suffix, and recreates them
+_MOVES_FILE = "moves.json"
+_ORIGIN_FILE = "places.json"
+_TEMPORARY_SUFFIX = ".tmp"  # etcd ignores files with this suffix, and recreates them
 # The files that the collection keeps in a data directory, with their modes.
-_NOTES = {RESTORED: 0o600, FENCE_RECORD: 0o644}
-_SNAPSHOTS = os.path.join("member", "snap")
-_RESERVE = 128 << 20  # etcd preallocates two WAL files
-_BLOCK = 1 << 20
-_UNREADABLE = "the configuration of the host's mounts cannot be read"
+_OWN_FILE_MODES = {RESTORED: 0o600, FENCE_RECORD: 0o644}
+_SNAP_DIRECTORY = os.path.join("member", "snap")
+_RESERVE_BYTES = 128 << 20  # etcd preallocates two WAL files
+_BLOCK_BYTES = 1 << 20
+_MOUNTS_UNREADABLE = "the configuration of the host's mounts cannot be read"
 REMEDY = "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories."
 
 
@@ -72,7 +72,7 @@ class Places(t.NamedTuple):
     @property
     def directories(self) -> tuple[str, str]:
         """The two directories that contain etcd's files: ``member/snap`` and the WAL directory."""
-        return os.path.join(self.data, _SNAPSHOTS), self.log
+        return os.path.join(self.data, _SNAP_DIRECTORY), self.log
 
     @property
     def all(self) -> tuple[str, ...]:
@@ -88,7 +88,7 @@ def note_origin(files: Files, places: Places) -> None:
 
     Call this before the data moves. Do nothing if a location is already recorded, or if the server was not adopted.
     """
-    path = _note(files)
+    path = _origin_file(files)
     if os.path.isdir(os.path.dirname(path)) and not os.path.exists(path):
         with changing(path, "written", DataError):
             write_whole(path, json.dumps(places), 0o600)
@@ -96,7 +96,7 @@ def note_origin(files: Files, places: Places) -> None:
 
 def origin(files: Files) -> Places | None:
     """Return the recorded original directories of an adopted server, or ``None`` if its data has never moved."""
-    text = read_text(_note(files))
+    text = read_text(_origin_file(files))
     return Places(*json.loads(text)) if text else None
 
 
@@ -105,9 +105,9 @@ def interrupted_origin(files: Files) -> Places | None:
     return origin(files) if is_being_adopted(files) else None
 
 
-def _note(files: Files) -> str:
+def _origin_file(files: Files) -> str:
     """Return the path of the file that records the original directories, in ``previous/`` or ``adopted/``."""
-    return os.path.join(files.path(PREVIOUS if is_being_adopted(files) else ADOPTED), _ORIGIN)
+    return os.path.join(files.path(PREVIOUS if is_being_adopted(files) else ADOPTED), _ORIGIN_FILE)
 
 
 def is_being_adopted(files: Files) -> bool:
@@ -119,7 +119,7 @@ def is_being_adopted(files: Files) -> bool:
 # --- Data that was moved manually ---
 
 
-class Found(t.NamedTuple):
+class ManualMove(t.NamedTuple):
     """The directories in which a member's data was found after a manual move.
 
     ``doubt`` is the reason why newer data may exist elsewhere, or an empty string if the data is safe to use.
@@ -129,7 +129,7 @@ class Found(t.NamedTuple):
     doubt: str = ""
 
 
-def moved_by_hand(present: Places, desired: Places, *, running: bool) -> Found | None:
+def moved_by_hand(present: Places, desired: Places, *, running: bool) -> ManualMove | None:
     """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
 
     ``present`` are the directories in ``etcd.env``. Return where the data is now. Return ``None`` if the data is still
@@ -146,21 +146,21 @@ def moved_by_hand(present: Places, desired: Places, *, running: bool) -> Found |
             return None
     except OSError:  # only root may read the directories
         return None
-    if {is_held(data), _is_log_open(found.log)} != {running}:
+    if {is_held(data), _is_wal_open(found.log)} != {running}:
         why = "the server still writes to files that were deleted" if running else "another process is using that data"
-        return Found(found, why)
+        return ManualMove(found, why)
     left = [before for before, after in zip(present.directories, found.directories) if before != after]
     missing = missing_mounts(left)
     if missing is None:
-        return Found(found, _UNREADABLE)
-    return Found(found, f"{missing[0]} should be mounted, and is not" if missing else "")
+        return ManualMove(found, _MOUNTS_UNREADABLE)
+    return ManualMove(found, f"{missing[0]} should be mounted, and is not" if missing else "")
 
 
 def _has_database(data: str) -> bool:
-    return os.path.isfile(os.path.join(data, _SNAPSHOTS, "db"))
+    return os.path.isfile(os.path.join(data, _SNAP_DIRECTORY, "db"))
 
 
-def _is_log_open(log: str) -> bool:
+def _is_wal_open(log: str) -> bool:
     """Return whether a server is writing to this WAL directory, judging by etcd's lock on the last WAL file."""
     with open(segments(log)[-1], "rb", opener=open_pinned) as last:
         try:
@@ -181,7 +181,7 @@ def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...
     """
     found: list[DataMove] = []
     needed: dict[str, int] = {}
-    begun = _begun(previous)
+    begun = _recorded_moves(previous)
     for source, target in zip(before.directories, after.directories):
         if os.path.realpath(source) == os.path.realpath(target):
             continue
@@ -189,11 +189,11 @@ def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...
         mount = _mount_of(there)
         copied = _mount_of(existing_directory(source)) != mount
         is_ours = {source, target} in [{move.path, move.target} for move in begun]
-        size = _size(source) if copied else 0
-        problem = _obstacle(source, target) or ("" if is_ours else _others(target, before, after))
+        size = _total_size(source) if copied else 0
+        problem = _obstacle(source, target) or ("" if is_ours else _describe_blocking_files(target, before, after))
         if copied and not problem:
             # Data that a killed run has already copied needs no more space.
-            needed[mount] = needed.get(mount, _RESERVE) + size - (_size(target) if is_ours else 0)
+            needed[mount] = needed.get(mount, _RESERVE_BYTES) + size - (_total_size(target) if is_ours else 0)
             free = shutil.disk_usage(there).free
             if free < needed[mount]:
                 problem = f"{there} has {size_text(free)} free, and {size_text(needed[mount])} are needed"
@@ -208,24 +208,24 @@ def _obstacle(source: str, target: str) -> str:
     if is_below(os.path.realpath(target), os.path.realpath(source)):
         return f"{target} is inside {source}"
     if missing is None:
-        return _UNREADABLE
+        return _MOUNTS_UNREADABLE
     return f"no file system is mounted at {unmounted[0]}" if unmounted else ""
 
 
-def _others(target: str, before: Places, after: Places) -> str:
+def _describe_blocking_files(target: str, before: Places, after: Places) -> str:
     """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
 
     A new data directory must contain nothing else, because all of its content is given to etcd's user.
     """
-    names = [os.path.join(target, name) for name in _content(target)]
+    names = [os.path.join(target, name) for name in _entry_names(target)]
     if target != after.log:
-        others = [name for name in _content(after.data) if not any(note in name for note in _NOTES)]
+        others = [name for name in _entry_names(after.data) if not any(note in name for note in _OWN_FILE_MODES)]
         others = [name for name in others if name != "member"]
         names += [os.path.join(after.data, name) for name in others]
-    return (_copied_by_hand(before, after) or f"{names[0]} is already there") if names else ""
+    return (_describe_manual_copy(before, after) or f"{names[0]} is already there") if names else ""
 
 
-def _copied_by_hand(before: Places, after: Places) -> str:
+def _describe_manual_copy(before: Places, after: Places) -> str:
     """Return advice for the user if both locations contain data of the same member.
 
     Return an empty string if the data belongs to another member, or cannot be read.
@@ -241,32 +241,36 @@ def _copied_by_hand(before: Places, after: Places) -> str:
     return ""
 
 
-def _content(directory: str) -> list[str]:
+def _entry_names(directory: str) -> list[str]:
     """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
     return [name for name in names_in(directory) if name != "lost+found" and ".aside-" not in name]
 
 
-def _files(directory: str) -> dict[str, os.stat_result]:
+def _regular_files(directory: str) -> dict[str, os.stat_result]:
     """Return the status of each regular file in a directory by name, except for temporary files."""
-    found = {name: os.lstat(os.path.join(directory, name)) for name in _content(directory) if _TEMPORARY not in name}
+    found = {
+        name: os.lstat(os.path.join(directory, name))
+        for name in _entry_names(directory)
+        if _TEMPORARY_SUFFIX not in name
+    }
     return {name: status for name, status in found.items() if stat.S_ISREG(status.st_mode)}
 
 
-def _size(directory: str) -> int:
+def _total_size(directory: str) -> int:
     """Return the total size in bytes of the files that a move of this directory would copy."""
-    return sum(status.st_size for status in _files(directory).values())
+    return sum(status.st_size for status in _regular_files(directory).values())
 
 
 def _mount_of(path: str) -> str:
     """Return the mount point that contains ``path``. Hard links cannot cross mount points."""
     real = os.path.realpath(path)
-    points = [mount.path for mount in mounts(read_text("/proc/self/mountinfo"))]
+    points = [mount.path for mount in parse_mountinfo(read_text("/proc/self/mountinfo"))]
     return max((point for point in points if is_below(real, point)), key=len, default="/")
 
 
-def _begun(previous: str) -> list[DataMove]:
+def _recorded_moves(previous: str) -> list[DataMove]:
     """Return the moves that are recorded as begun in the directory ``previous``."""
-    return [decode(DataMove, move) for move in json.loads(read_text(os.path.join(previous, _MOVES)) or "[]")]
+    return [decode(DataMove, move) for move in json.loads(read_text(os.path.join(previous, _MOVES_FILE)) or "[]")]
 
 
 # --- Filling the new directories ---
@@ -287,11 +291,11 @@ def carry(
         if move.problem:
             raise DataError(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
     pairs = [{move.path, move.target} for move in found]
-    if any({move.path, move.target} not in pairs for move in _begun(previous)):
+    if any({move.path, move.target} not in pairs for move in _recorded_moves(previous)):
         let_go(before, previous, now)  # a killed run had begun a move to different directories
-    if not _begun(previous):
-        with changing(os.path.join(previous, _MOVES), "written", DataError):
-            write_whole(os.path.join(previous, _MOVES), json.dumps([encode(move) for move in found]), 0o644)
+    if not _recorded_moves(previous):
+        with changing(os.path.join(previous, _MOVES_FILE), "written", DataError):
+            write_whole(os.path.join(previous, _MOVES_FILE), json.dumps([encode(move) for move in found]), 0o644)
     for source, target in zip(before.all, after.all):
         make_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
         if source != target:
@@ -300,7 +304,7 @@ def carry(
     for move in found:
         with changing(move.path, f"moved to {move.target}", DataError):
             _mirror(move.path, move.target, keep)
-    for name, mode in _NOTES.items():
+    for name, mode in _OWN_FILE_MODES.items():
         source, target = (os.path.join(places.data, name) for places in (before, after))
         if before.data != after.data and os.path.exists(source):
             with changing(target, "written", DataError), pinned_directory(after.data) as directory:
@@ -315,10 +319,10 @@ def _copy_attributes(source_path: str, target_path: str) -> None:
 
 def how_far(previous: str) -> str:
     """Return the progress of the copies to another file system as "SIZE of SIZE", or an empty string without copies."""
-    copies, size = [move for move in _begun(previous) if move.copied], 0
+    copies, size = [move for move in _recorded_moves(previous) if move.copied], 0
     with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
         for move in copies:
-            size += sum(os.path.getsize(os.path.join(move.target, name)) for name in _content(move.target))
+            size += sum(os.path.getsize(os.path.join(move.target, name)) for name in _entry_names(move.target))
     return f"{size_text(size)} of {size_text(sum(move.size for move in copies))}" if copies else ""
 
 
@@ -328,7 +332,7 @@ def locked(data_dir: str) -> t.Iterator[None]:
 
     :raises DataError: a process has the database open.
     """
-    path = os.path.join(data_dir, _SNAPSHOTS, "db")
+    path = os.path.join(data_dir, _SNAP_DIRECTORY, "db")
     with changing(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
         try:
             fcntl.flock(database, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -346,14 +350,14 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
 
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Do the work of ``_mirror`` on directory paths that no other user can redirect."""
-    wanted, present = _files(source), _files(target)
-    for name in _content(target):
+    wanted, present = _regular_files(source), _regular_files(target)
+    for name in _entry_names(target):
         if name not in wanted:
             os.unlink(os.path.join(target, name))
     for name, status in wanted.items():
         if name in present and _is_same(status, present[name]):
             continue
-        partial = os.path.join(target, name + _TEMPORARY)
+        partial = os.path.join(target, name + _TEMPORARY_SUFFIX)
         try:
             os.link(os.path.join(source, name), partial, follow_symlinks=False)
         except OSError:  # a different file system, or a file system without hard links
@@ -374,9 +378,9 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
 
     :raises DataError: the copy differs from the original.
     """
-    with open(source, "rb", opener=unlinked) as reader, open(target, "x+b", opener=unlinked) as writer:
+    with open(source, "rb", opener=open_nofollow) as reader, open(target, "x+b", opener=open_nofollow) as writer:
         require_regular(reader.fileno(), source)
-        for block in iter(lambda: reader.read(_BLOCK), b""):
+        for block in iter(lambda: reader.read(_BLOCK_BYTES), b""):
             writer.write(block)
             keep()
         writer.flush()
@@ -384,7 +388,7 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
         os.posix_fadvise(writer.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
         reader.seek(0)
         writer.seek(0)
-        for block in iter(lambda: reader.read(_BLOCK), b""):
+        for block in iter(lambda: reader.read(_BLOCK_BYTES), b""):
             if writer.read(len(block)) != block:
                 copy, original = os.path.realpath(target), os.path.realpath(source)
                 raise DataError(f"{copy} differs from {original} after it was written.", remedy="Check the disk.")
@@ -406,7 +410,7 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
     Return a description of each directory that was moved aside or left in place.
     """
     done = []
-    begun = _begun(previous)
+    begun = _recorded_moves(previous)
     for move in reversed(begun):  # WAL first, because it may be inside the data directory
         has_moved = move.target in present.directories
         left = move.path if has_moved else move.target
@@ -419,8 +423,8 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
             elif has_moved or move.path in present.directories:
                 _remove(left)
     if begun:
-        with changing(os.path.join(previous, _MOVES), "removed", DataError):
-            os.unlink(os.path.join(previous, _MOVES))
+        with changing(os.path.join(previous, _MOVES_FILE), "removed", DataError):
+            os.unlink(os.path.join(previous, _MOVES_FILE))
     return done
 
 
@@ -437,14 +441,14 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 def _remove(directory: str) -> None:
     """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
-        for name in _content(pinned):
+        for name in _entry_names(pinned):
             remove_file(os.path.join(pinned, name))
     doomed = [directory]
-    if directory.endswith(os.sep + _SNAPSHOTS):
-        data = directory[: -len(_SNAPSHOTS) - 1]
+    if directory.endswith(os.sep + _SNAP_DIRECTORY):
+        data = directory[: -len(_SNAP_DIRECTORY) - 1]
         doomed += [os.path.dirname(directory), data]
         with contextlib.suppress(FileNotFoundError), pinned_directory(data) as pinned:
-            for name in _NOTES:
+            for name in _OWN_FILE_MODES:
                 remove_file(os.path.join(pinned, name))
     for path in doomed:
         with contextlib.suppress(OSError), pinned_directory(os.path.dirname(path)) as parent:

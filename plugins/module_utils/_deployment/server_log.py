@@ -14,15 +14,15 @@ from .._core.settings.environment import SECRETS
 
 MAX_LINES = 20
 
-_STACK = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
-_FATAL = ("panic", "fatal")
-_SEVERE = ("error", "dpanic", *_FATAL)
+_STACK_TRACE = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
+_FATAL_LEVELS = ("panic", "fatal")
+_SEVERE_LEVELS = ("error", "dpanic", *_FATAL_LEVELS)
 # The prefixes of fatal messages from Go's runtime and from container engines.
-_PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
+_FATAL_PREFIXES = ("panic:", "fatal error:", "Error: ", "docker: ")
 # These errors are root causes, so they take precedence over the errors that etcd logs after them.
-_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
+_ROOT_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
 # Matches the usage hints that container engines print after an error.
-_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
+_USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
@@ -31,7 +31,7 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
     If the log is longer, up to half of the result is reserved for the most recent errors. Lines that name a secret
     variable are left out, because etcd logs all of its variables when it starts.
     """
-    lines = [_STACK.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
+    lines = [_STACK_TRACE.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
     if len(lines) <= MAX_LINES:
         return tuple(lines)
     severe = [number for number, line in enumerate(lines) if _is_severe(line)][-MAX_LINES // 2 :]
@@ -45,13 +45,13 @@ def summary(lines: t.Sequence[str]) -> str:
     In order of preference, this is the last known root cause, the last error, the last warning that has an ``error``
     field, or the last line.
     """
-    causes = [line for line in lines if any(cause in str(_record(line).get("error")) for cause in _CAUSES)]
+    causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
     severe = [line for line in lines if _is_severe(line)]
     # etcd logs invalid settings as warnings before it exits.
-    errors = [line for line in lines if _record(line).get("error")]
-    others = [line for line in lines if line.strip() and not _HINT.match(line)]
+    errors = [line for line in lines if _parse_line(line).get("error")]
+    others = [line for line in lines if line.strip() and not _USAGE_HINT.match(line)]
     for line in (causes or severe or errors or others)[-1:]:
-        record = _record(line)
+        record = _parse_line(line)
         parts = [str(record[key]) for key in ("msg", "error") if record.get(key)]
         return (": ".join(parts) or line.strip()).rstrip(".")
     return ""
@@ -59,18 +59,18 @@ def summary(lines: t.Sequence[str]) -> str:
 
 def fatal_error(lines: t.Sequence[str]) -> str:
     """Return the message of the last error that made the server exit, or an empty string if it has logged none."""
-    fatal = [line for line in lines if _level(line) in _FATAL or line.lstrip().startswith(_PREFIXES)]
+    fatal = [line for line in lines if _level(line) in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)]
     return summary(relevant_lines(fatal))
 
 
 def _level(line: str) -> str:
-    return str(_record(line).get("level", "")).lower()
+    return str(_parse_line(line).get("level", "")).lower()
 
 
 def _is_severe(line: str) -> bool:
-    return _level(line) in _SEVERE or line.lstrip().startswith(_PREFIXES)
+    return _level(line) in _SEVERE_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
 
 
-def _record(line: str) -> dict[str, t.Any]:
+def _parse_line(line: str) -> dict[str, t.Any]:
     """Parse the JSON object in a log line. Return an empty dictionary if the line has no such object."""
     return json_object("".join(line.partition("{")[1:])) or {}

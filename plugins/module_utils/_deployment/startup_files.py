@@ -21,9 +21,9 @@ from .._machine.files import read_bytes
 
 OnHost = t.Callable[[str], str]
 
-_AUTHORITIES = ("PEER_TRUSTED_CA_FILE", "TRUSTED_CA_FILE")
+_CA_SETTINGS = ("PEER_TRUSTED_CA_FILE", "TRUSTED_CA_FILE")
 _TOKEN_KEY = re.compile(r",(pub|priv)-key=([^,]+)")
-_SECRET = "TOKEN_PRIV_KEY"
+_SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
 
 
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
@@ -34,9 +34,9 @@ def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]
     :param on_host: maps a path as the server sees it to the path on this host.
     """
     variables = {}
-    for name, path in _files(environment).items():
+    for name, path in _startup_files(environment).items():
         with contextlib.suppress(OSError):
-            variables[FILE_DIGEST + name] = _digest(on_host(path), secret=name == _SECRET)
+            variables[FILE_DIGEST + name] = _digest(on_host(path), secret=name == _SECRET_DIGEST_NAME)
     return variables
 
 
@@ -44,12 +44,14 @@ def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ..
     """Return the paths of the startup files that have changed since a process with this environment was started."""
     now = digests(environment, on_host)
     changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
-    return tuple(dict.fromkeys(path for name, path in _files(environment).items() if FILE_DIGEST + name in changed))
+    return tuple(
+        dict.fromkeys(path for name, path in _startup_files(environment).items() if FILE_DIGEST + name in changed)
+    )
 
 
-def _files(environment: t.Mapping[str, str]) -> dict[str, str]:
+def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return the paths of the startup files in a server's settings, by the name suffix of their digest variable."""
-    paths = {name: environment[f"ETCD_{name}"] for name in _AUTHORITIES if environment.get(f"ETCD_{name}")}
+    paths = {name: environment[f"ETCD_{name}"] for name in _CA_SETTINGS if environment.get(f"ETCD_{name}")}
     keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
     return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
 

@@ -28,12 +28,12 @@ from .._machine.systemd_jobs import queued_text
 from .._machine.waiting import Waiting
 from .service import Service
 
-_POLL = 0.1
+_POLL_SECONDS = 0.1
 # How long a service must keep running to count as started, unless it reports its readiness to systemd. A service that
 # cannot listen exits immediately.
-_STEADY = 1.0
-_LOOPS = 3
-_READY = ("Type=notify", "Type=forking")
+_MIN_UPTIME_SECONDS = 1.0
+_MAX_STARTS = 3
+_TYPES_WITH_READINESS = ("Type=notify", "Type=forking")
 
 
 class Running(t.NamedTuple):
@@ -54,7 +54,7 @@ def observe(pid: int, *, root: str = "/proc") -> Running | None:
     if status is None or not status.alive or not (status.loaded or environment):
         return None
     path = _process.executable(pid, root=root)
-    return Running(pid, environment.get(DIGEST, ""), path.endswith(_process.DELETED))
+    return Running(pid, environment.get(DIGEST, ""), path.endswith(_process.DELETED_SUFFIX))
 
 
 def accepts(host: str, port: int) -> bool:
@@ -118,7 +118,7 @@ def run(
     :raises ServerFailed: the service does not start. ``details["log"]`` has its last log lines.
     :raises ServiceError: systemd fails.
     """
-    stamped_unit, digest = stamped(unit, read)
+    stamped_unit, digest = add_digest(unit, read)
     previous = world.service.unit()
     observed = world.service.observed()
     process = world.observe(observed.main_pid)
@@ -139,20 +139,20 @@ def run(
     if stale:
         since = world.clock.time()
         world.service.restart()
-        outcome.pid = _wait(world, digest, listen, timeout)
+        outcome.pid = _wait_until_serving(world, digest, listen, timeout)
         if not outcome.pid:
             _raise_if_queued(world.service)
             log = world.service.log(since=since)
             restore()
             result = _roll_back(world, served, listen, timeout)
-            _forget(world)
+            _remove_unit_backup(world)
             raise ServerFailed(
-                f"{world.service.name} did not accept connections at {shown(listen)} within {timeout:g} s"
+                f"{world.service.name} did not accept connections at {format_address(listen)} within {timeout:g} s"
                 f"{': ' + log[-1] if log else ''}. {result}",
-                remedy=f"Check the service's log, and whether another process listens at {shown(listen)}.",
+                remedy=f"Check the service's log, and whether another process listens at {format_address(listen)}.",
                 log=list(log),
             )
-        _forget(world)
+        _remove_unit_backup(world)
     return outcome
 
 
@@ -186,7 +186,7 @@ def remove(world: World) -> Outcome:
         if observed.enabled:
             world.service.disable()
         world.service.write_unit(None)
-        _forget(world)
+        _remove_unit_backup(world)
     return Outcome(["remove"], previous, None)
 
 
@@ -203,13 +203,13 @@ def _refuse_unmanaged(service: Service, unit: str | None, process: Running | Non
         )
 
 
-def _forget(world: World) -> None:
+def _remove_unit_backup(world: World) -> None:
     """Remove the backup of the last working unit."""
     with changing(world.kept, "removed"):
         remove_file(world.kept)
 
 
-def stamped(unit: str, loaded: bytes = b"") -> tuple[str, str]:
+def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:
     """Add a variable to a unit that holds a digest of the unit and of ``loaded``.
 
     Return the new unit and the digest.
@@ -226,26 +226,26 @@ def stamped(unit: str, loaded: bytes = b"") -> tuple[str, str]:
     return stamped_unit, digest
 
 
-def _wait(world: World, digest: str, listen: tuple[str, int], timeout: float) -> int:
+def _wait_until_serving(world: World, digest: str, listen: tuple[str, int], timeout: float) -> int:
     """Wait until a process with this ``digest`` is stable and accepts connections, and return its PID.
 
     Return 0 after ``timeout`` seconds, or earlier if the service keeps crashing.
     """
     waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
-    ready = any(word in (world.service.unit() or "") for word in _READY)
+    ready = any(word in (world.service.unit() or "") for word in _TYPES_WITH_READINESS)
     while True:
         observed = world.service.observed()
         process = world.observe(observed.main_pid)
         now = world.clock.monotonic()
         if process is not None and process.digest == digest:
             first = since.setdefault(process.pid, now)
-            steady = ready or now - first >= _STEADY
+            steady = ready or now - first >= _MIN_UPTIME_SECONDS
             if observed.state == "active" and steady and world.accepts(*listen):
                 return process.pid
-        if waiting.is_over(now) or len(since) >= _LOOPS:
+        if waiting.is_over(now) or len(since) >= _MAX_STARTS:
             return 0
-        world.clock.sleep(_POLL)
+        world.clock.sleep(_POLL_SECONDS)
 
 
 def _roll_back(world: World, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
@@ -260,12 +260,12 @@ def _roll_back(world: World, previous: str | None, listen: tuple[str, int], time
     world.service.restart()
     match = re.search(rf"(?m)^Environment={DIGEST}=([0-9a-f]+)$", previous)
     digest = match.group(1) if match else ""
-    up = bool(digest) and _wait(world, digest, listen, timeout)
+    up = bool(digest) and _wait_until_serving(world, digest, listen, timeout)
     restored = "The previous configuration was restored"
     return f"{restored}." if up else f"{restored}, but {world.service.name} does not accept connections with it either."
 
 
-def shown(listen: tuple[str, int]) -> str:
+def format_address(listen: tuple[str, int]) -> str:
     """Format an address and port as ``HOST:PORT``, with brackets around an IPv6 address."""
     host, port = listen
     return f"{bracketed(host)}:{port}"

@@ -20,12 +20,12 @@ from .._core.settings.surroundings import STARTER
 from .._core.settings.unit import start_overrides, words_of
 from .._machine import process as _process
 from .._machine.files import read_text, written_at
-from .._machine.reboot import away_until
+from .._machine.reboot import drained_until
 from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
 from . import containers as _containers
 from .service import Service, write_text
 
-_COMMAND = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
+_EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
 
 
 class SystemdService(Service):
@@ -77,7 +77,7 @@ class SystemdService(Service):
             state = "active" if state == "activating" and shown.get("SubState") != "auto-restart" else state
             main_pid = self._server(engine, main_pid)
         elif (main_pid or state == "active") and not _process.is_etcd(main_pid):
-            main_pid = _server_in(self._unit, main_pid) or main_pid
+            main_pid = _find_wrapped_server(self._unit, main_pid) or main_pid
         return ObservedService(
             name=self.name,
             exists=shown.get("LoadState", "not-found") != "not-found",
@@ -86,8 +86,8 @@ class SystemdService(Service):
             main_pid=main_pid,
             restarts=int(shown.get("NRestarts") or 0),
             defined=written_at(self.path),
-            drop_ins=_drop_ins(shown.get("DropInPaths", "").split()),
-            away=away_until(self.name, self._root),
+            drop_ins=_overriding_drop_ins(shown.get("DropInPaths", "").split()),
+            away=drained_until(self.name, self._root),
             queued=queued_behind is not None,
             queued_behind=queued_behind or (),
         )
@@ -130,7 +130,7 @@ class SystemdService(Service):
         Fall back to the command line of the running process, because the unit may have changed since it was started.
         """
         runs = " ".join(_process.arguments(main_pid)) if main_pid else ""
-        return _containers.engine_of(self.unit(), self._run) or _containers.engine_of(runs, self._run)
+        return _containers.engine_in_command(self.unit(), self._run) or _containers.engine_in_command(runs, self._run)
 
     def _server(self, engine: _containers.Engine, main_pid: int) -> int:
         """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running."""
@@ -147,7 +147,9 @@ class SystemdService(Service):
         variables = dict(word.split("=", 1) for word in words_of(shown.get("Environment", "")) if "=" in word)
         for file in shown.get("EnvironmentFiles", "").splitlines():
             variables.update(parse(read_text(file.rpartition(" (")[0])))
-        command = words_of(string.Template(_COMMAND.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables))
+        command = words_of(
+            string.Template(_EXEC_START_ARGV.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables)
+        )
         programs = [os.path.basename(word) for word in command]
         start = next((number for number, name in enumerate(programs) if _process.PROGRAM.match(name)), len(command))
         is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # paths in a container differ from the host's
@@ -274,22 +276,22 @@ class SystemdService(Service):
             )
 
 
-def _server_in(unit: str, main_pid: int) -> int:
+def _find_wrapped_server(unit: str, main_pid: int) -> int:
     """Return the PID of the etcd process that a unit's shell or script has started. The shell may have exited since.
 
     Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 if the unit runs a different
     application, such as k0s, supervisord, cron or a user's systemd, because such a unit does not exist to run etcd.
     """
-    running = [pid for pid in _process.every() if _process.is_etcd(pid) and _process.unit_of(pid) == unit]
+    running = [pid for pid in _process.every() if _process.is_etcd(pid) and _process.systemd_unit(pid) == unit]
     found = [pid for pid in running if not _process.in_container(pid)]
     if len(found) != 1:
         return 0
-    starters = {main_pid, *(pid for pid in _process.above(found[0]) if _process.unit_of(pid) == unit)} - {0}
+    starters = {main_pid, *(pid for pid in _process.ancestors(found[0]) if _process.systemd_unit(pid) == unit)} - {0}
     is_for_etcd = all(STARTER.match(os.path.basename(_process.executable(pid))) for pid in starters)
     return found[0] if is_for_etcd else 0
 
 
-def _drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
+def _overriding_drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
     """Return the drop-ins that override how the server starts, as a mapping from path to the overridden settings."""
     overrides = {path: start_overrides(read_text(path), lambda name: read_text(name.lstrip("-"))) for path in paths}
     return {path: words for path, words in overrides.items() if words}

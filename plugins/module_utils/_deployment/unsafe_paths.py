@@ -24,7 +24,7 @@ from .._machine.files import changing, list_directory, sync
 from .._machine.trust import UntrustedPath, give_to_root, is_changeable, iter_untrusted
 from .files import COMMAND, CONTAINER, ENVIRONMENT, ETCDCTL, RECORDS, RELEASE, is_untrusted_record
 
-TAKE_OVER, REWRITE, REINSTALL, MOVE_ASIDE, REFUSE = "take-over", "rewrite", "reinstall", "move-aside", "refuse"
+GIVE_TO_ROOT, REWRITE, REINSTALL, MOVE_ASIDE, REFUSE = "take-over", "rewrite", "reinstall", "move-aside", "refuse"
 
 _RELEASE_FILES = ("etcd", "etcdctl", "etcdutl", "release.json")
 _GENERATED = (ENVIRONMENT, CONTAINER, RELEASE, COMMAND, ETCDCTL)
@@ -87,7 +87,7 @@ def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]
     while True:
         found = find_unsafe_paths(paths)
         _refuse_uncorrectable(found, check_mode=check_mode)
-        pending = [unsafe for unsafe in found if unsafe.correction in (TAKE_OVER, MOVE_ASIDE)]
+        pending = [unsafe for unsafe in found if unsafe.correction in (GIVE_TO_ROOT, MOVE_ASIDE)]
         if check_mode or not pending:
             return actions + [_describe(unsafe) for unsafe in pending]
         # One path at a time: until its parent is corrected, the other user can still replace what was found below.
@@ -95,7 +95,7 @@ def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]
         if _describe(unsafe) in actions:  # the file system ignores owners or modes
             raise _refusal(unsafe)
         with changing(unsafe.path, "corrected", DataError):
-            (give_to_root if unsafe.correction == TAKE_OVER else _move_aside)(unsafe.path)
+            (give_to_root if unsafe.correction == GIVE_TO_ROOT else _move_aside)(unsafe.path)
         actions.append(_describe(unsafe))
 
 
@@ -115,7 +115,7 @@ def _refusal(unsafe: UnsafePath) -> Refused:
 
 def _describe(unsafe: UnsafePath) -> str:
     """Return the phrase for the ``actions`` list that describes how an unsafe path is corrected."""
-    if unsafe.correction == TAKE_OVER:
+    if unsafe.correction == GIVE_TO_ROOT:
         return f"make {unsafe.path} writable by root only"
     return f"move {unsafe.path} aside, as another user could change it"
 
@@ -131,7 +131,7 @@ def _search_directories(paths: InstancePaths) -> t.Iterator[UnsafePath]:
     """Yield the unsafe components of the paths to the configuration and release directories."""
     for directory in filter(os.path.isabs, (paths.config_dir, paths.release_dir, paths.release)):
         for untrusted in iter_untrusted(directory):
-            yield _classify(untrusted, directory, paths, TAKE_OVER)
+            yield _classify(untrusted, directory, paths, GIVE_TO_ROOT)
 
 
 def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
@@ -155,7 +155,7 @@ def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
     for name in _RELEASE_FILES:
         path = os.path.join(paths.release, name)
         for untrusted in iter_untrusted(path):
-            yield _classify(untrusted, path, paths, REINSTALL if is_managed else TAKE_OVER)
+            yield _classify(untrusted, path, paths, REINSTALL if is_managed else GIVE_TO_ROOT)
 
 
 def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, correction: str) -> UnsafePath:
@@ -173,4 +173,4 @@ def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, 
         return UnsafePath(untrusted.path, untrusted.reason, REINSTALL)
     if not is_ours or is_needed_by_server or stat.S_ISLNK(mode) or mode & stat.S_ISVTX:
         return UnsafePath(untrusted.path, untrusted.reason, REFUSE)
-    return UnsafePath(untrusted.path, untrusted.reason, TAKE_OVER)
+    return UnsafePath(untrusted.path, untrusted.reason, GIVE_TO_ROOT)

@@ -20,18 +20,18 @@ from .._core.settings.unit import on_host
 from .._deployment import containers as _containers
 from .._deployment.files import ENVIRONMENT, RELEASE, Files
 from .._deployment.host_tool.installer import HostTool
-from .._deployment.host_tool.launcher import AwayCommand
+from .._deployment.host_tool.launcher import DrainCommand
 from .._deployment.package_guard import PackageGuard
 from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process
 from .._machine.service_user import Owner
 from .._unmanaged.adoptable import AdoptableService
-from .._unmanaged.other_services import embedding, foreign_keeper
-from .._unmanaged.supervisor_search import data_in_containers, keeper_of
+from .._unmanaged.other_services import find_embedding_process, find_owning_product
+from .._unmanaged.supervisor_search import data_in_containers, find_supervisor
 from .tls.own_url import verifiable_url
 
-_OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
+_HOST_TOOL_OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,7 +77,7 @@ def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
         Instance,
         params,
         runner=params["procfile_runner"],
-        options={name: params[name] for name in _OPTIONS if params.get(name)},
+        options={name: params[name] for name in _HOST_TOOL_OPTIONS if params.get(name)},
         tool=HostTool(
             params["release_dir"],
             archive=params.get("host_tool") or "",
@@ -122,8 +122,8 @@ def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None,
     engine = engine_of(instance, run)
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
-        commands = {"command": _etcdctl_of(instance), "guard": _guard_of(instance)}
-        commands["away"] = AwayCommand(instance.service, instance.config_dir, instance.options, instance.tool)
+        commands = {"command": _build_etcdctl_wrapper(instance), "guard": _build_package_guard(instance)}
+        commands["away"] = DrainCommand(instance.service, instance.config_dir, instance.options, instance.tool)
     if engine is None:
         return Files(instance.config_dir, dry=dry, **commands)
 
@@ -139,7 +139,7 @@ def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None,
     return Files(instance.config_dir, dry=dry, container=container, **commands)
 
 
-def _etcdctl_of(instance: Instance) -> Command:
+def _build_etcdctl_wrapper(instance: Instance) -> Command:
     """Describe the instance's etcdctl wrapper, named ``etcdctl`` or, for another service, ``etcdctl-SERVICE``."""
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
     if instance.deployment in _containers.ENGINES:
@@ -147,7 +147,7 @@ def _etcdctl_of(instance: Instance) -> Command:
     return Command(link, (f"{instance.config_dir}/{RELEASE}/etcdctl",))
 
 
-def _guard_of(instance: Instance) -> PackageGuard:
+def _build_package_guard(instance: Instance) -> PackageGuard:
     """Return the package guard of an instance.
 
     It also guards against package scripts if the instance uses the service name or data directory of the package.
@@ -180,7 +180,7 @@ def places_of_data(
         environment = service.environment()
     environment = environment or {}
     path, wal = environment.get("ETCD_DATA_DIR") or instance.data_dir, environment.get("ETCD_WAL_DIR", "")
-    return _process.absolute(instance.working_dir, path, wal)
+    return _process.absolute_directories(instance.working_dir, path, wal)
 
 
 def connector(
@@ -204,7 +204,7 @@ def connector(
     def connect(endpoint: str) -> Client:
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
-        present, planned = _present(instance, run), [desired] if desired is not None else []
+        present, planned = _current_server(instance, run), [desired] if desired is not None else []
         if present and connection.validate_certs:
             endpoint = verifiable_url(endpoint, present[0].environment, paths_of(instance, present[0].unit))
         try:
@@ -218,7 +218,7 @@ def connector(
     return connect
 
 
-def _present(instance: Instance, run: RunCommand) -> list[DesiredServer]:
+def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
     """Return the server's current environment and unit as a list with one entry, or an empty list if unreadable.
 
     The environment comes from ``etcd.env``, or from the running process if that file does not exist.
@@ -289,18 +289,22 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
     running: list[RunningServer] = []
     foreign: list[Keeper | None] = []
     for pid, unit in _process.servers().items():
-        part = foreign_keeper(pid)
+        part = find_owning_product(pid)
         if part is not None:
             foreign.append(part)
         elif pid in contained:
-            keeper = keeper_of(pid, service, run)
+            keeper = find_supervisor(pid, service, run)
             running.append(RunningServer(keeper.unit if keeper is not None else "", contained[pid], keeper))
         else:
             # The process may only belong to the unit of a container engine, or of a script that has started it.
             is_main = bool(unit) and SystemdService(unit[: -len(".service")], run).observed().main_pid == pid
             running.append(RunningServer(unit if is_main else ""))
     if not running:
-        return [RunningServer("", keeper=keeper) for keeper in foreign[:1] or [embedding()] if keeper is not None]
+        return [
+            RunningServer("", keeper=keeper)
+            for keeper in foreign[:1] or [find_embedding_process()]
+            if keeper is not None
+        ]
     return sorted(running, key=lambda server: server[:2])
 
 

@@ -60,7 +60,7 @@ from .._machine import firewall as _firewall
 from .._machine import policy as _policy
 from .._machine import process as _process
 from .._machine import system as _system
-from .._machine.files import changed_at, list_directory
+from .._machine.files import inode_change_time, list_directory
 from .._machine.mounts import is_below, missing_mounts
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
@@ -71,9 +71,9 @@ from .instance import Instance, engine_of, files_of, paths_of, places_of_data, p
 from .tls.certificates import Reader, observed_certificates
 
 _FENCE_TIMEOUT_SECONDS = 2.0
-_LOG_LINES = 200
+_MAX_LOG_LINES = 200
 _MAX_WAL_NEIGHBOURS = 3
-_LOG_MARGIN = 2.0  # journal lines from just before the change of the WAL directory are included
+_LOG_MARGIN_SECONDS = 2.0  # journal lines from just before the change of the WAL directory are included
 
 
 class BackupPlace(t.NamedTuple):
@@ -141,20 +141,22 @@ def observe(
     engine = engine_of(instance, run)
     if engine is None:
         releases = _observe_releases(instance, files, process, run, version, release_path)
-        process = _in_terms_of(releases, process, files.release)
+        process = _with_release_path(releases, process, files.release)
     else:
-        images = _images_of(instance, engine)
-        releases = _releases_of(images)
-        process = _in_terms_of_images(images, process, files_of(instance, run).release() if not hidden else None)
+        images = _repository_images(instance, engine)
+        releases = _image_releases(images)
+        process = _with_image_name(images, process, files_of(instance, run).release() if not hidden else None)
     on_host = paths_of(instance, files.unit or "")
     if process is not None:
         files_changed = outdated(process.environment, on_host)
-        process = dataclasses.replace(process, outdated=files_changed, package=_process.package_of(process.executable))
+        process = dataclasses.replace(
+            process, outdated=files_changed, package=_process.owning_package(process.executable)
+        )
     # Check the endpoint before the data, so that a server that has just started is never observed as healthy without
     # data.
     local = _observe_local(process, connect) if process else None
     untrusted = _untrusted_peers(process, local, tls_files or {}, on_host) if process and local else {}
-    upgrades = _upgrades(version_of(local, process, files, releases), Version.parse_or_none(version))
+    upgrades = _may_upgrade_minor(version_of(local, process, files, releases), Version.parse_or_none(version))
     unhealthy = local is None or not local.healthy
     data = _observe_data(
         instance,
@@ -177,7 +179,7 @@ def observe(
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
     if not data.initialised and process is not None:
-        data = dataclasses.replace(data, held=_process.has_log_open(process.pid))
+        data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
     if wal_dir and data.initialised:
         with contextlib.suppress(OSError):  # only root may read the directories
             present, desired = Places(data.path, data.wal_path), Places.of(instance.data_dir, wal_dir)
@@ -186,7 +188,7 @@ def observe(
     if hidden:
         data = dataclasses.replace(data, problem=" ".join((*hidden, data.problem)).strip())
     uses = process.environment if process is not None else files.environment or {}
-    owner = _owner_of_files(instance)
+    owner = _server_user(instance)
     programs = [*(release.path for release in releases), release_path or instance.release_dir] if engine is None else []
     policy = _policy.observe([f"{path}/etcd" for path in programs], instance.data_dir, wal_dir if engine else "")
     if policy is not None and policy.beside_log and engine is not None and not engine.relabels():
@@ -207,7 +209,7 @@ def observe(
         listeners=_process.listeners() if process is None else (),
         untrusted=untrusted,
         certificates=observed_certificates(
-            [uses, {**uses, **_variables(tls_files or {})}], instance.config_dir, on_host, owner
+            [uses, {**uses, **_tls_variables(tls_files or {})}], instance.config_dir, on_host, owner
         ),
         clock=time.time(),
         backup=_observe_backup(instance, run, backup, backups) if backup else None,
@@ -275,7 +277,9 @@ def _read_backups(instance: Instance, wanted: BackupPlace, own_ids: t.Sequence[s
     """Read the backup directory in a child process, because it may be on a network share that hangs."""
     note = note_of(wanted.directory, wanted.cluster, instance.config_dir)
     try:
-        return read_in_child(wanted.directory, lambda: _Backups(tuple(_kept_backups(wanted, own_ids)), stored(note)))
+        return read_in_child(
+            wanted.directory, lambda: _Backups(tuple(_summarize_backups(wanted, own_ids)), stored(note))
+        )
     except Unresponsive as error:
         return _Backups(problem=str(error))
 
@@ -304,19 +308,19 @@ def _observe_backup(
     )
 
 
-def _kept_backups(wanted: BackupPlace, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
+def _summarize_backups(wanted: BackupPlace, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
     """Return a summary of the backups of each cluster that has had the wanted name.
 
     The host's own cluster, which has one of the ``own_ids``, comes first. The other clusters follow, newest first.
     """
     return sorted(
-        (_kept(cluster, wanted) for cluster in kept_clusters(wanted.directory, wanted.cluster)),
+        (_summarize_cluster_backups(cluster, wanted) for cluster in kept_clusters(wanted.directory, wanted.cluster)),
         key=lambda backup: (not set(own_ids).isdisjoint(backup.identity.ids), backup.time),
         reverse=True,
     )
 
 
-def _kept(kept: Kept, wanted: BackupPlace) -> ObservedBackup:
+def _summarize_cluster_backups(kept: Kept, wanted: BackupPlace) -> ObservedBackup:
     """Summarize the backups of one cluster: its newest snapshot, and the points in time that can be restored.
 
     If verification is wanted, damaged snapshots are listed and skipped until an intact snapshot is found.
@@ -415,7 +419,7 @@ def _has_etcd(path: str) -> bool:
     return os.path.isfile(program) and os.access(program, os.X_OK)
 
 
-def _in_terms_of(
+def _with_release_path(
     releases: t.Sequence[ObservedRelease], process: ObservedProcess | None, linked: str | None = None
 ) -> ObservedProcess | None:
     """Return the process with its executable named by the path of its release, which may contain symbolic links.
@@ -430,7 +434,7 @@ def _in_terms_of(
     return dataclasses.replace(process, executable=same[0]) if same else process
 
 
-def _images_of(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
+def _repository_images(instance: Instance, engine: _containers.Engine) -> tuple[_containers.Image, ...]:
     """Return the engine's images from the instance's repository, each with only its names in that repository."""
     try:
         repository = ImageName.parse(instance.release_dir).repository
@@ -444,13 +448,13 @@ def _images_of(instance: Instance, engine: _containers.Engine) -> tuple[_contain
     return tuple(images)
 
 
-def _releases_of(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease, ...]:
+def _image_releases(images: t.Sequence[_containers.Image]) -> tuple[ObservedRelease, ...]:
     """Return one release for each name of these images, sorted by name."""
     named = ((name, ImageName.parse(name).version) for image in images for name in image.names)
     return tuple(ObservedRelease(path=name, version=version) for name, version in sorted(named))
 
 
-def _in_terms_of_images(
+def _with_image_name(
     images: t.Sequence[_containers.Image], process: ObservedProcess | None, written: str | None
 ) -> ObservedProcess | None:
     """Return the process with the image ID in its executable replaced by a name of that image.
@@ -489,7 +493,7 @@ def _observe_directories(instance: Instance, data: ObservedData) -> tuple[Observ
     return tuple(directories)
 
 
-def _owner_of_files(instance: Instance) -> Reader | None:
+def _server_user(instance: Instance) -> Reader | None:
     """Return the user that the server runs as and reads its files as, or ``None`` if that user does not exist yet."""
     if instance.deployment == "procfile":
         return Reader(os.geteuid(), frozenset({os.getegid(), *os.getgroups()}))
@@ -499,7 +503,7 @@ def _owner_of_files(instance: Instance) -> Reader | None:
 # --- Data ---
 
 
-def _upgrades(running: Version | None, desired: Version | None) -> bool:
+def _may_upgrade_minor(running: Version | None, desired: Version | None) -> bool:
     """Return whether ``desired`` is set and may be a minor upgrade: ``running`` is an older minor or unknown."""
     return desired is not None and (running is None or running[:2] < desired[:2])
 
@@ -550,8 +554,8 @@ def _with_logged_causes(
 
     Only the lines since the last change of the WAL directory are read. That directory changes at every start.
     """
-    changed = changed_at(data.wal_path)
-    log = service.log(since=changed - _LOG_MARGIN, lines=_LOG_LINES) if changed else ()
+    changed = inode_change_time(data.wal_path)
+    log = service.log(since=changed - _LOG_MARGIN_SECONDS, lines=_MAX_LOG_LINES) if changed else ()
     return (
         dataclasses.replace(state, error="" if state.main_pid else fatal_error(log)),
         dataclasses.replace(data, damage=damage(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0),
@@ -574,7 +578,7 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
         return check_endpoint(client, peers=True)
 
 
-def _variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:
+def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:
     """Return the TLS ``files`` whose setting names start with ``prefix``, keyed by environment variable name."""
     return {variable_of(name): path for name, path in files.items() if name.startswith(prefix)}
 
@@ -586,7 +590,7 @@ def _untrusted_peers(
 
     The peers are only contacted if the restart would load different TLS files than the running server has loaded.
     """
-    environment = {**process.environment, **_variables(files, "peer-")}
+    environment = {**process.environment, **_tls_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)
     if not (renamed or process.outdated) or not local.members or local.status is None:
         return {}

@@ -28,11 +28,11 @@ from .tls.peer_connection import peer_connection
 
 # --- Memory usage ---
 
-_MACHINE = re.compile(r"^Mem(Total|Available): +(\d+) kB$", re.MULTILINE)
+_MEMINFO_LINE = re.compile(r"^Mem(Total|Available): +(\d+) kB$", re.MULTILINE)
 _ZFS_CACHE = re.compile(r"^(size|c_min) +\d+ +(\d+)$", re.MULTILINE)
 
 
-class Usage(t.NamedTuple):
+class MemoryUsage(t.NamedTuple):
     """Memory usage and its limit, in bytes. ``used`` excludes caches that the kernel can free immediately."""
 
     used: int
@@ -65,37 +65,37 @@ _HIERARCHIES = {
 }
 
 
-def memory_usage(pid: int, root: str = "/") -> Usage:
+def memory_usage(pid: int, root: str = "/") -> MemoryUsage:
     """Return the memory usage of the machine or of one of a process's cgroups, whichever is closest to its limit."""
-    return max([_machine(root), *_groups(pid, root)], key=lambda usage: usage.used / max(usage.limit, 1))
+    return max([_machine_usage(root), *_cgroup_usages(pid, root)], key=lambda usage: usage.used / max(usage.limit, 1))
 
 
-def _machine(root: str) -> Usage:
+def _machine_usage(root: str) -> MemoryUsage:
     """Return the memory usage of the whole machine."""
-    sizes = {name: 1024 * int(size) for name, size in _MACHINE.findall(_read(root, "proc/meminfo"))}
+    sizes = {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
     total = sizes.get("Total", 0)
-    return Usage(total - sizes.get("Available", total) - _zfs_cache(root), total)
+    return MemoryUsage(total - sizes.get("Available", total) - _reclaimable_zfs_bytes(root), total)
 
 
-def _zfs_cache(root: str) -> int:
+def _reclaimable_zfs_bytes(root: str) -> int:
     """Return the bytes that the ZFS cache releases on demand, which the kernel does not count as available."""
     sizes = {name: int(size) for name, size in _ZFS_CACHE.findall(_read(root, "proc/spl/kstat/zfs/arcstats"))}
     return max(sizes.get("size", 0) - sizes.get("c_min", 0), 0)
 
 
-def _groups(pid: int, root: str) -> t.Iterator[Usage]:
+def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
     """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit."""
     for line in _read(root, f"proc/{pid}/cgroup").splitlines():
         _number, controllers, group = line.split(":", 2)
         hierarchy = _HIERARCHIES.get(controllers)
         while hierarchy is not None and group.strip("/"):
-            usage = _group(os.path.join(root, hierarchy.root, group.strip("/")), hierarchy)
+            usage = _cgroup_usage(os.path.join(root, hierarchy.root, group.strip("/")), hierarchy)
             if usage is not None:
                 yield usage
             group = os.path.dirname(group)
 
 
-def _group(directory: str, hierarchy: _Hierarchy) -> Usage | None:
+def _cgroup_usage(directory: str, hierarchy: _Hierarchy) -> MemoryUsage | None:
     """Return the memory usage of a cgroup, or ``None`` if it has no limit.
 
     The page cache is not counted, because etcd's memory-mapped database may fill it.
@@ -105,7 +105,7 @@ def _group(directory: str, hierarchy: _Hierarchy) -> Usage | None:
     cached = re.findall(rf"^{hierarchy.cache} (\d+)$", _read(directory, "memory.stat"), re.MULTILINE)
     if not limits or not usage:
         return None
-    return Usage(int(usage) - sum(map(int, cached)), min(limits))
+    return MemoryUsage(int(usage) - sum(map(int, cached)), min(limits))
 
 
 def _read(directory: str, name: str) -> str:
@@ -114,9 +114,9 @@ def _read(directory: str, name: str) -> str:
 
 # --- Connections to a server's peers: certificate checks and latency ---
 
-TIMEOUT = 1.5
-_PROBE = "/raft/probing"
-_REQUESTS = 3
+PEER_TIMEOUT_SECONDS = 1.5
+_PROBE_PATH = "/raft/probing"
+_PROBE_REQUESTS = 3
 
 
 def untrusted(
@@ -130,14 +130,14 @@ def untrusted(
     :param on_host: converts a path of the server to a path on this host.
     """
     urls = {url: peer.label for peer in peers for url in peer.peer_urls if url.startswith("https:")}
-    connection = _connection(environment, on_host)
+    connection = _peer_tls_connection(environment, on_host)
     if not urls or connection is None:
         return {}
-    answers = in_parallel(lambda url: _refusal(url, connection), urls)
+    answers = in_parallel(lambda url: _tls_error(url, connection), urls)
     return {name: answer for name, answer in zip(urls.values(), answers) if answer}
 
 
-def _refusal(url: str, connection: Connection) -> str:
+def _tls_error(url: str, connection: Connection) -> str:
     """Connect to a peer URL, and return the message of a certificate or authentication error, or an empty string."""
     try:
         with contextlib.closing(connect(url, connection, transport="gateway")) as client:
@@ -149,13 +149,13 @@ def _refusal(url: str, connection: Connection) -> str:
     return ""
 
 
-def _connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
+def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
     """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
     connection = peer_connection(environment, on_host)
     paths = (connection.ca_path, connection.client_cert, connection.client_key)
     if not all(path and os.path.exists(path) for path in paths):
         return None
-    return dataclasses.replace(connection, timeout=TIMEOUT)
+    return dataclasses.replace(connection, timeout=PEER_TIMEOUT_SECONDS)
 
 
 def probe(
@@ -165,7 +165,7 @@ def probe(
 
     Members that do not answer are left out.
     """
-    secure = _connection(environment, on_host)
+    secure = _peer_tls_connection(environment, on_host)
     answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)
     return tuple(answer for answer in answers if answer is not None)
 
@@ -173,23 +173,23 @@ def probe(
 def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
     """Return the result of the median of several probe requests to a peer, or ``None`` if it cannot be reached."""
     url = next(iter(peer.peer_urls), "")
-    connection = secure if url.startswith("https:") else Connection(timeout=TIMEOUT)
+    connection = secure if url.startswith("https:") else Connection(timeout=PEER_TIMEOUT_SECONDS)
     if connection is None:
         return None
     try:
         with contextlib.closing(GatewayTransport(url, connection)) as transport:
-            transport.get(_PROBE)  # the first request opens the connection, and is not timed
-            answers = sorted(_time_request(transport) for _number in range(_REQUESTS))
+            transport.get(_PROBE_PATH)  # the first request opens the connection, and is not timed
+            answers = sorted(_time_request(transport) for _number in range(_PROBE_REQUESTS))
     except (ClientError, InvalidInput):
         return None
-    round_trip, ahead = answers[_REQUESTS // 2]
+    round_trip, ahead = answers[_PROBE_REQUESTS // 2]
     return ObservedPeer(peer.id, round_trip, ahead)
 
 
 def _time_request(transport: GatewayTransport) -> tuple[float, float]:
     """Send a probe request. Return its round-trip time, and how far the peer's clock is ahead, both in seconds."""
     sent, began = time.time(), time.monotonic()
-    text = transport.get(_PROBE)[1]
+    text = transport.get(_PROBE_PATH)[1]
     round_trip = time.monotonic() - began
     middle = sent + round_trip / 2
     return round_trip, (time_of(text, "Now") or middle) - middle
@@ -197,7 +197,7 @@ def _time_request(transport: GatewayTransport) -> tuple[float, float]:
 
 # --- Metrics ---
 
-WINDOW = 2.0  # the time between the two readings of the metrics
+MEASUREMENT_SECONDS = 2.0  # the time between the two readings of the metrics
 
 _SERIES = re.compile(
     r"^((?:etcd_disk_(?:wal_fsync|backend_commit)_duration_seconds_bucket"
@@ -206,10 +206,10 @@ _SERIES = re.compile(
     r"|process_(?:open_fds|max_fds|start_time_seconds))(?:{.*})?) (\S+)$",
     re.MULTILINE,
 )
-_STARTED = "process_start_time_seconds"
+_START_TIME_SERIES = "process_start_time_seconds"
 _LEADER_CHANGE = re.compile(r"raft\.node: \w+ (?:elected|changed) leader")
-_HOUR = 3600
-_LOG_LINES = 20_000
+_HOUR_SECONDS = 3600
+_MAX_LOG_LINES = 20_000
 
 
 def measure(
@@ -233,14 +233,14 @@ def measure(
     try:
         with contextlib.closing(connect(local.endpoint)) as client:
             before, earlier = _metrics(client), processor_times(process.pid)
-            end = time.monotonic() + WINDOW
+            end = time.monotonic() + MEASUREMENT_SECONDS
             answers = probe(peers, process.environment, on_host)
             time.sleep(max(end - time.monotonic(), 0))
             times = processor_times(process.pid).since(earlier)
             after = _metrics(client)
     except QuorumError:
         return None
-    if not after.series or before.series.get(_STARTED) != after.series.get(_STARTED):
+    if not after.series or before.series.get(_START_TIME_SERIES) != after.series.get(_START_TIME_SERIES):
         return None
     memory = memory_usage(process.pid)
     return ObservedPerformance(
@@ -268,7 +268,7 @@ def _leader_changes(metrics: Metrics, service: Service) -> int:
     running for more than an hour.
     """
     ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
-    if ever <= LEADER_CHANGES or metrics.time - metrics.series[_STARTED] <= _HOUR:
+    if ever <= LEADER_CHANGES or metrics.time - metrics.series[_START_TIME_SERIES] <= _HOUR_SECONDS:
         return max(ever, 0)
-    lines = service.log(since=metrics.time - _HOUR, lines=_LOG_LINES)
+    lines = service.log(since=metrics.time - _HOUR_SECONDS, lines=_MAX_LOG_LINES)
     return sum(_LEADER_CHANGE.search(line) is not None for line in lines)

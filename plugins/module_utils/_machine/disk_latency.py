@@ -15,10 +15,10 @@ import typing as t
 from .._core.finding import LOG_WRITE
 from .files import existing_directory
 
-_WRITE = b"\0" * 2300
-_SIZE = 22 << 20
-_FEWEST = 100  # writes
-_SHORTEST, _LONGEST = 0.5, 3.0  # seconds
+_WRITE_BLOCK = b"\0" * 2300
+_FILE_SIZE_BYTES = 22 << 20
+_MIN_WRITES = 100  # writes
+_MIN_DURATION_SECONDS, _MAX_DURATION_SECONDS = 0.5, 3.0  # seconds
 
 
 class WriteTimes(t.NamedTuple):
@@ -41,10 +41,10 @@ def time_writes(path: str) -> WriteTimes | None:
     times: list[float] = []
     try:
         with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
-            os.posix_fallocate(file.fileno(), 0, _SIZE)
+            os.posix_fallocate(file.fileno(), 0, _FILE_SIZE_BYTES)
             start = time.monotonic()
-            while not _suffices(times, time.monotonic() - start):
-                file.write(_WRITE)
+            while not _has_enough_samples(times, time.monotonic() - start):
+                file.write(_WRITE_BLOCK)
                 began = time.monotonic()
                 os.fdatasync(file.fileno())
                 times.append(time.monotonic() - began)
@@ -53,15 +53,15 @@ def time_writes(path: str) -> WriteTimes | None:
     return WriteTimes(directory, len(times), sorted(times)[math.ceil(0.99 * len(times)) - 1])
 
 
-def _suffices(times: t.Sequence[float], seconds: float) -> bool:
+def _has_enough_samples(times: t.Sequence[float], seconds: float) -> bool:
     """Return whether the measurement can stop after these sync ``times`` and ``seconds`` of total duration.
 
     It stops at the size or time limit. Once it has the minimum number of writes and the minimum duration, it also stops
     if the share of slow writes is clearly above or below 1 %.
     """
-    if len(times) * len(_WRITE) >= _SIZE or seconds >= _LONGEST:
+    if len(times) * len(_WRITE_BLOCK) >= _FILE_SIZE_BYTES or seconds >= _MAX_DURATION_SECONDS:
         return True
-    if len(times) < _FEWEST or seconds < _SHORTEST:
+    if len(times) < _MIN_WRITES or seconds < _MIN_DURATION_SECONDS:
         return False
     slow, expected = sum(duration > LOG_WRITE for duration in times), len(times) / 100
     return not slow or abs(slow - expected) > 1.5 * math.sqrt(expected)

@@ -21,13 +21,13 @@ from .waiting import Waiting
 
 PAUSE = 0.1
 
-_NOT_ALLOWED = (
+_PERMISSION_REMEDY = (
     "Run as a user who may do this (become: true). If that is root, check whether the file or directory is immutable "
     "(lsattr)."
 )
 _REMEDIES = {
-    errno.EACCES: _NOT_ALLOWED,
-    errno.EPERM: _NOT_ALLOWED,
+    errno.EACCES: _PERMISSION_REMEDY,
+    errno.EPERM: _PERMISSION_REMEDY,
     errno.EROFS: "Mount the file system writable.",
     errno.ELOOP: "Replace the symbolic link with the file itself.",
     errno.ENOSPC: "Free space on the file system.",
@@ -113,7 +113,7 @@ def written_at(path: str, *, follow: bool = True) -> float:
         return 0.0
 
 
-def changed_at(path: str) -> float:
+def inode_change_time(path: str) -> float:
     """Return the inode change time (ctime) of a file in seconds since the epoch, or 0 if it cannot be read.
 
     Unlike the modification time, the ctime cannot be set to an arbitrary value.
@@ -142,7 +142,7 @@ def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "st
         raise
 
 
-def unlinked(path: str, flags: int) -> int:
+def open_nofollow(path: str, flags: int) -> int:
     """Open a file without following a symbolic link and without blocking, as an ``opener`` for ``open``.
 
     Use this opener in directories of other users, who could otherwise redirect root with a link or block it with a

@@ -24,7 +24,7 @@ from .system import usable_addresses
 # --- firewalld zones ---
 
 # NetworkManager also assigns zones: firewall-cmd stores the zone of an interface in its connection profile.
-_CONNECTIONS = (
+_CONNECTION_PROFILES = (
     ("etc/sysconfig/network-scripts/ifcfg-*", "DEVICE", "ZONE"),
     ("etc/NetworkManager/system-connections/*.nmconnection", "interface-name", "zone"),
     ("run/NetworkManager/system-connections/*.nmconnection", "interface-name", "zone"),
@@ -39,7 +39,7 @@ def default_zone(root: str) -> str:
     return match.group(1) if match else "public"
 
 
-def definition(zone: str, root: str) -> str:
+def zone_definition(zone: str, root: str) -> str:
     """Return the XML definition of a firewalld zone, or an empty string if the zone is not defined."""
     paths = (os.path.join(root, path, f"firewalld/zones/{zone}.xml") for path in ("etc", "usr/lib"))
     return next(filter(None, map(read_text, paths)), "")
@@ -51,12 +51,12 @@ def assigned_addresses(root: str) -> dict[str, list[str]]:
     If a zone has a source network that contains an address, the address counts as part of that zone, because the other
     members are probably in the same network.
     """
-    sources, interfaces = _assignments(root)
+    sources, interfaces = _zone_assignments(root)
     addresses_by_zone: dict[str, list[str]] = {}
     if sources or interfaces:
         for address in usable_addresses(root):
             networks = [network for network in sources if ipaddress.ip_address(address) in network]
-            zone = sources[networks[0]] if networks else interfaces.get(_interface_of(address, root), "")
+            zone = sources[networks[0]] if networks else interfaces.get(_find_interface(address, root), "")
             if zone and zone != default_zone(root):
                 addresses_by_zone.setdefault(zone, []).append(address)
     return addresses_by_zone
@@ -65,7 +65,7 @@ def assigned_addresses(root: str) -> dict[str, list[str]]:
 _Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 
 
-def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
+def _zone_assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
     """Return two mappings to firewalld zone names: by source network, and by interface name."""
     sources: dict[_Network, str] = {}
     interfaces: dict[str, str] = {}
@@ -75,7 +75,7 @@ def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
         for source in re.findall(r'<source address="([^"]+)"', text):
             with contextlib.suppress(ValueError):  # firewalld ignores it, too
                 sources[ipaddress.ip_network(source, strict=False)] = zone
-    for pattern, interface_key, zone_key in _CONNECTIONS:
+    for pattern, interface_key, zone_key in _CONNECTION_PROFILES:
         for path in glob.glob(os.path.join(root, pattern)):
             values = dict(re.findall(r"^([\w-]+)=[\"']?([^\"'\s]*)", read_text(path), re.MULTILINE))
             if values.get(zone_key):
@@ -83,7 +83,7 @@ def _assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
     return sources, interfaces
 
 
-def _interface_of(address: str, root: str) -> str:
+def _find_interface(address: str, root: str) -> str:
     """Return the name of the interface that has this address, or an empty string if no interface is found.
 
     For IPv4, this is the interface of the most specific direct route to the address.
@@ -104,9 +104,9 @@ def _interface_of(address: str, root: str) -> str:
 # --- Blocked ports ---
 
 _SERVICES = {"etcd-client": "2379", "etcd-server": "2380", "dns": "53"}
-_EVERY = range(1 << 16)
+_ALL_PORTS = range(1 << 16)
 # systemd keeps this link while the service is active.
-_FIREWALLD = "run/systemd/units/invocation:firewalld.service"
+_FIREWALLD_ACTIVE_LINK = "run/systemd/units/invocation:firewalld.service"
 # ufw keeps each rule in a comment: ### tuple ### allow tcp 2379,2380 0.0.0.0/0 any 0.0.0.0/0 in
 _UFW_RULE = re.compile(r"^### tuple ### (?:allow|limit)\S* (?:tcp|any) (\S+) .* in(?:_|$| comment=)", re.MULTILINE)
 
@@ -121,11 +121,11 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
         return read_text(os.path.join(root, path))
 
     def closed_in(zone: str) -> tuple[int, ...]:
-        return _closed(ports, _opened_by_firewalld(definition(zone, root)))
+        return _closed_ports(ports, _opened_by_firewalld(zone_definition(zone, root)))
 
     if re.search(r"^ENABLED=\W?yes", read("etc/ufw/ufw.conf"), re.MULTILINE | re.IGNORECASE):
-        return ObservedFirewall("ufw", _closed(ports, _opened_by_ufw(read("etc/ufw/user.rules"))))
-    if not os.path.lexists(os.path.join(root, _FIREWALLD)):
+        return ObservedFirewall("ufw", _closed_ports(ports, _opened_by_ufw(read("etc/ufw/user.rules"))))
+    if not os.path.lexists(os.path.join(root, _FIREWALLD_ACTIVE_LINK)):
         return None
     zones = assigned_addresses(root)
     return ObservedFirewall(
@@ -135,34 +135,34 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
     )
 
 
-def _closed(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[int, ...]:
+def _closed_ports(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[int, ...]:
     return tuple(port for port in ports if not any(port in some for some in opened))
 
 
 def _opened_by_ufw(rules: str) -> list[range]:
-    return [_range(part) for ports in _UFW_RULE.findall(rules) for part in ports.split(",")]
+    return [_parse_port_range(part) for ports in _UFW_RULE.findall(rules) for part in ports.split(",")]
 
 
 def _opened_by_firewalld(zone: str) -> list[range]:
     """Return the TCP port ranges that the XML of a zone opens, by port, by known service or by accepting everything."""
     elements = [(tag, dict(re.findall(r'(\w+)="([^"]*)"', rest))) for tag, rest in re.findall(r"<(\w+)([^>]*)>", zone)]
     if ("zone", "ACCEPT") in [(tag, attributes.get("target")) for tag, attributes in elements]:
-        return [_EVERY]
+        return [_ALL_PORTS]
     ports = [
         attributes.get("port", "")
         for tag, attributes in elements
         if tag == "port" and attributes.get("protocol") == "tcp"
     ]
     services = [_SERVICES.get(attributes.get("name", ""), "") for tag, attributes in elements if tag == "service"]
-    return [_range(port) for port in ports + services]
+    return [_parse_port_range(port) for port in ports + services]
 
 
-def _range(text: str) -> range:
+def _parse_port_range(text: str) -> range:
     """Parse ``2379``, ``2379:2380``, ``2379-2380`` or ``any`` into a port range.
 
     The range is empty without a number.
     """
     numbers = [int(number) for number in re.findall(r"\d+", text)]
     if text == "any":
-        return _EVERY
+        return _ALL_PORTS
     return range(numbers[0], numbers[-1] + 1) if numbers else range(0)

@@ -16,7 +16,7 @@ import typing as t
 from .._core.settings.container_mappings import volume_of
 from .files import names_in, read_text
 
-_OCTAL = re.compile(r"\\([0-7]{3})")
+_OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
 
 
 class Mount(t.NamedTuple):
@@ -32,9 +32,14 @@ def host_path(pid: int, path: str) -> str:
 
     Return an empty string if the file is not on a volume or bind mount that is visible from this host.
     """
-    inner, outer = mounts(read_text(f"/proc/{pid}/mountinfo")), mounts(read_text("/proc/self/mountinfo"))
+    inner, outer = (
+        parse_mountinfo(read_text(f"/proc/{pid}/mountinfo")),
+        parse_mountinfo(read_text("/proc/self/mountinfo")),
+    )
     # Try volume paths last: an engine may mount a host directory there only while the container runs.
-    for candidate in sorted(candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(volume_of(found))):
+    for candidate in sorted(
+        host_path_candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(volume_of(found))
+    ):
         try:
             if os.path.samefile(candidate, f"/proc/{pid}/root{path}"):
                 return candidate
@@ -43,13 +48,17 @@ def host_path(pid: int, path: str) -> str:
     return ""
 
 
-def mounts(mountinfo: str) -> tuple[Mount, ...]:
+def parse_mountinfo(mountinfo: str) -> tuple[Mount, ...]:
     """Parse the content of ``/proc/PID/mountinfo``. Later mounts come first, because they hide earlier mounts."""
     rows = [line.split(" ") for line in mountinfo.splitlines()]
-    return tuple(Mount(row[2], plain(row[3]), plain(row[4])) for row in reversed(rows) if len(row) > 4)
+    return tuple(
+        Mount(row[2], unescape_mount_path(row[3]), unescape_mount_path(row[4]))
+        for row in reversed(rows)
+        if len(row) > 4
+    )
 
 
-def candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[Mount]) -> t.Iterator[str]:
+def host_path_candidates(path: str, inner: t.Sequence[Mount], outer: t.Sequence[Mount]) -> t.Iterator[str]:
     """Yield the paths at which a host may have the file that a container sees as ``path``.
 
     ``inner`` is the mount table of the container, and ``outer`` is the mount table of the host. Nothing is yielded for
@@ -71,9 +80,9 @@ def is_below(path: str, directory: str) -> bool:
     return path == directory or path.startswith(directory.rstrip("/") + "/")
 
 
-def plain(field: str) -> str:
+def unescape_mount_path(field: str) -> str:
     """Decode the octal escapes in a path from a mount table."""
-    return _OCTAL.sub(lambda match: chr(int(match.group(1), 8)), field)
+    return _OCTAL_ESCAPE.sub(lambda match: chr(int(match.group(1), 8)), field)
 
 
 # --- File systems that are configured but not mounted, and may hold data that seems to be lost ---
@@ -88,8 +97,8 @@ _UNIT_DIRECTORIES = (
     "usr/lib/systemd/system",
     "lib/systemd/system",
 )
-_SUFFIX = ".mount"
-_HEXADECIMAL = re.compile(rb"\\x([0-9a-f]{2})")
+_MOUNT_UNIT_SUFFIX = ".mount"
+_HEX_ESCAPE = re.compile(rb"\\x([0-9a-f]{2})")
 
 
 def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...] | None:
@@ -100,7 +109,7 @@ def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...
     """
     places = {resolved for path in paths for resolved in (os.path.normpath(path), os.path.realpath(path))}
     try:
-        configured = _in_fstab(os.path.join(root, "etc/fstab")) | _in_units(root)
+        configured = _fstab_mount_points(os.path.join(root, "etc/fstab")) | _unit_mount_points(root)
     except OSError:
         return None
     mounted = _mount_points(read_text(os.path.join(root, "proc/self/mounts")))
@@ -110,7 +119,7 @@ def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...
     return tuple(sorted(point for point in concerned if not {point, os.path.realpath(point)} & mounted))
 
 
-def _in_fstab(path: str) -> set[str]:
+def _fstab_mount_points(path: str) -> set[str]:
     """Return the mount points in an fstab file, or an empty set if the file does not exist."""
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
@@ -119,16 +128,18 @@ def _in_fstab(path: str) -> set[str]:
         return set()
 
 
-def _in_units(root: str) -> set[str]:
+def _unit_mount_points(root: str) -> set[str]:
     """Return the mount points of all mount units. systemd requires the name of such a unit to be its escaped path."""
     names = {name for directory in _UNIT_DIRECTORIES for name in names_in(os.path.join(root, directory))}
-    return {_path_of(name[: -len(_SUFFIX)]) for name in names if name.endswith(_SUFFIX)}
+    return {
+        _unescape_unit_name(name[: -len(_MOUNT_UNIT_SUFFIX)]) for name in names if name.endswith(_MOUNT_UNIT_SUFFIX)
+    }
 
 
-def _path_of(escaped: str) -> str:
+def _unescape_unit_name(escaped: str) -> str:
     """Convert a path that is escaped for a systemd unit name, such as ``var-lib-etcd``, back to an absolute path."""
     path = os.fsencode("/" + escaped.replace("-", "/").lstrip("/"))
-    return os.path.normpath(os.fsdecode(_HEXADECIMAL.sub(lambda match: bytes([int(match.group(1), 16)]), path)))
+    return os.path.normpath(os.fsdecode(_HEX_ESCAPE.sub(lambda match: bytes([int(match.group(1), 16)]), path)))
 
 
 def _mount_points(table: str) -> set[str]:
@@ -138,7 +149,7 @@ def _mount_points(table: str) -> set[str]:
     """
     rows = (line.split() for line in table.splitlines())
     return {
-        os.path.normpath(plain(row[1]))
+        os.path.normpath(unescape_mount_path(row[1]))
         for row in rows
         if len(row) > 2 and not row[0].startswith("#") and row[2] != "autofs"
     }

@@ -14,13 +14,13 @@ import typing as t
 from .._core.model import ObservedPolicy
 from .files import existing_directory, list_directory, read_text
 
-_ENFORCE = "sys/fs/selinux/enforce"
+_SELINUX_ENFORCE_FILE = "sys/fs/selinux/enforce"
 # systemd keeps this link while the service is active.
-_FAPOLICYD = "run/systemd/units/invocation:fapolicyd.service"
-_LABEL = "security.selinux"
-_SHOWN = 3
+_FAPOLICYD_ACTIVE_LINK = "run/systemd/units/invocation:fapolicyd.service"
+_SELINUX_ATTRIBUTE = "security.selinux"
+_MAX_NEIGHBOURS = 3
 # Container engines refuse to relabel these directories, and many services use them.
-_SHARED = ("/home", "/media", "/opt", "/srv")
+_SHARED_DIRECTORIES = ("/home", "/media", "/opt", "/srv")
 
 
 def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
@@ -30,19 +30,19 @@ def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str
         of the nearest existing directory is read, because a new file inherits that type.
     :param log_dir: the WAL directory of a server that runs in a container, or else an empty string.
     """
-    enforce = read_text(os.path.join(root, _ENFORCE)).strip()
-    trusts = os.path.lexists(os.path.join(root, _FAPOLICYD))
+    enforce = read_text(os.path.join(root, _SELINUX_ENFORCE_FILE)).strip()
+    trusts = os.path.lexists(os.path.join(root, _FAPOLICYD_ACTIVE_LINK))
     if not enforce and not trusts:
         return None
     labels = {}
     for program in programs if enforce == "1" else ():
         path = program if os.path.exists(program) else existing_directory(program)
         with contextlib.suppress(OSError, IndexError):  # a file system without labels
-            labels[path] = os.getxattr(path, _LABEL).decode().rstrip("\0").split(":")[2]
-    return ObservedPolicy(labels, _beside(data_dir, log_dir) if enforce else (), trusts)
+            labels[path] = os.getxattr(path, _SELINUX_ATTRIBUTE).decode().rstrip("\0").split(":")[2]
+    return ObservedPolicy(labels, _wal_neighbours(data_dir, log_dir) if enforce else (), trusts)
 
 
-def _beside(data_dir: str, log_dir: str) -> tuple[str, ...]:
+def _wal_neighbours(data_dir: str, log_dir: str) -> tuple[str, ...]:
     """Return a few entries of the WAL directory's parent that do not belong to this server.
 
     Relabeling the parent for a container would affect these entries too. If the parent is a shared system directory
@@ -51,8 +51,8 @@ def _beside(data_dir: str, log_dir: str) -> tuple[str, ...]:
     above, log = os.path.split(log_dir.rstrip("/"))
     if above in ("", "/") or f"{log_dir}/".startswith(f"{data_dir.rstrip('/')}/"):
         return ()
-    if above in _SHARED:
+    if above in _SHARED_DIRECTORIES:
         return (above,)
     data = os.path.relpath(data_dir, above).split("/")[0]
     own = re.compile(rf"lost\+found|\.aside-.*|({re.escape(data)}|{re.escape(log)})(\..*)?")
-    return tuple(name for name in list_directory(above) if not own.fullmatch(name))[:_SHOWN]
+    return tuple(name for name in list_directory(above) if not own.fullmatch(name))[:_MAX_NEIGHBOURS]

@@ -27,15 +27,17 @@ from .._core.settings.flags import is_proxy, parse_flags
 from .config_file_exchange import read_settings
 from .files import list_directory, read_bytes
 
-_LISTENING = "0A"
-_END = 0.1  # how long an exiting process needs to close its sockets after it has released its descriptors
-DELETED = " (deleted)"
+_TCP_LISTEN_STATE = "0A"
+_SOCKET_CLOSE_SECONDS = (
+    0.1  # how long an exiting process needs to close its sockets after it has released its descriptors
+)
+DELETED_SUFFIX = " (deleted)"
 _PASSWORD_FLAG = re.compile("-+discovery-password")
 _PASSWORD = re.compile(r"(?s)(?<=^-discovery-password=).+|(?<=^--discovery-password=).+")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
 PROGRAM = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
 _PROXY_COMMANDS = {"gateway", "grpc-proxy"}
-_PROXIES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
+_PROXY_VARIABLES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
 
 
 class Stat(t.NamedTuple):
@@ -77,30 +79,32 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
         return None
     return ObservedProcess(
         pid=pid,
-        executable=path[: -len(DELETED)] if path.endswith(DELETED) else path,
+        executable=path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path,
         environment=redact(settings),
         started=_boot_time(root) + status.ticks / os.sysconf("SC_CLK_TCK"),
-        replaced=path.endswith(DELETED),
+        replaced=path.endswith(DELETED_SUFFIX),
         arguments=_without_secrets(words[1:]),
-        proxy=_proxy(environment(pid, root=root), settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")),
+        proxy=_peer_http_proxy(environment(pid, root=root), settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")),
     )
 
 
-def _proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
+def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
     """Return the HTTP proxy through which a server reaches its peers, without the password, or an empty string.
 
     ``own_urls`` are the server's advertised peer URLs. The peers are assumed to be on the same machine, or in the same
     network or domain, as the first of these URLs.
     """
-    proxy = next((variables[name] for name in _PROXIES if variables.get(name)), "")
+    proxy = next((variables[name] for name in _PROXY_VARIABLES if variables.get(name)), "")
     host = ""
     with contextlib.suppress(ValueError):
         host = urlsplit(own_urls.split(",", maxsplit=1)[0]).hostname or ""
-    direct = is_loopback(host) or _spares_neighbours(variables.get("NO_PROXY") or variables.get("no_proxy", ""), host)
+    direct = is_loopback(host) or _no_proxy_covers_peers(
+        variables.get("NO_PROXY") or variables.get("no_proxy", ""), host
+    )
     return "" if direct else shown(proxy)
 
 
-def _spares_neighbours(no_proxy: str, host: str) -> bool:
+def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
     """Return whether a ``NO_PROXY`` value covers the network or domain of ``host``.
 
     An entry that matches only ``host`` itself does not count.
@@ -121,7 +125,7 @@ def _spares_neighbours(no_proxy: str, host: str) -> bool:
 
 def _settings(pid: int, root: str) -> dict[str, str]:
     """Return the settings of a running etcd process by variable name, including secrets. See ``settings_of``."""
-    words, start = arguments(pid, root=root)[1:], directory(pid, root=root)
+    words, start = arguments(pid, root=root)[1:], working_directory(pid, root=root)
     return settings_of(environment(pid, root=root), words, start, f"{root}/{pid}/root")
 
 
@@ -152,7 +156,10 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
     path = executable(pid, root=root)
     if not path:
         path = "".join(arguments(pid, root=root)[:1])
-    return PROGRAM.match(os.path.basename(path[: -len(DELETED)] if path.endswith(DELETED) else path)) is not None
+    return (
+        PROGRAM.match(os.path.basename(path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path))
+        is not None
+    )
 
 
 def servers(*, root: str = "/proc") -> dict[int, str]:
@@ -161,7 +168,7 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
     The service is an empty string for a server that runs in a container or outside any service. Proxies are left out.
     """
     return {
-        pid: "" if in_container(pid, root=root) else unit_of(pid, root=root)
+        pid: "" if in_container(pid, root=root) else systemd_unit(pid, root=root)
         for pid in every(root=root)
         if is_etcd(pid, root=root) and not _is_proxy(pid, root)
     }
@@ -184,12 +191,12 @@ def in_container(pid: int, *, root: str = "/proc") -> bool:
         return False
 
 
-def outputs(pid: int, *, root: str = "/proc") -> tuple[str, str]:
+def output_targets(pid: int, *, root: str = "/proc") -> tuple[str, str]:
     """Return the link targets of a process's standard output and standard error, such as a path or ``pipe:[1]``."""
-    return _link(f"{root}/{pid}/fd/1"), _link(f"{root}/{pid}/fd/2")
+    return _read_link(f"{root}/{pid}/fd/1"), _read_link(f"{root}/{pid}/fd/2")
 
 
-def package_of(program: str, *, root: str = "/") -> str:
+def owning_package(program: str, *, root: str = "/") -> str:
     """Return the name of the Debian etcd package that owns the binary at this path, or an empty string.
 
     The path alone proves nothing, because people also copy binaries from releases to the same location.
@@ -205,7 +212,7 @@ def has_own_network(pid: int, *, root: str = "/proc") -> bool:
 
     Return false if the namespace is unreadable because the process belongs to another user.
     """
-    return _link(f"{root}/{pid}/ns/net") not in ("", _link(f"{root}/self/ns/net"))
+    return _read_link(f"{root}/{pid}/ns/net") not in ("", _read_link(f"{root}/self/ns/net"))
 
 
 def every(*, root: str = "/proc") -> list[int]:
@@ -223,9 +230,9 @@ def sockets_of(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int
     for protocol in protocols:
         for line in (_read(f"{root}/net/{protocol}") + _read(f"{root}/net/{protocol}6")).decode().splitlines():
             words = line.split()
-            if words[0] != "sl" and (words[3] == _LISTENING or protocol == "udp"):
+            if words[0] != "sl" and (words[3] == _TCP_LISTEN_STATE or protocol == "udp"):
                 host, _colon, port = words[1].partition(":")
-                sockets[f"socket:[{words[9]}]"] = (_address(host), int(port, 16))
+                sockets[f"socket:[{words[9]}]"] = (_parse_hex_address(host), int(port, 16))
     return sockets
 
 
@@ -242,18 +249,18 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
             if inode in sockets:
                 owners.setdefault(inode, pid)
     found = {
-        inode: Listener(address, port, owners.get(inode, 0), *_named(owners.get(inode, 0), root))
+        inode: Listener(address, port, owners.get(inode, 0), *_command_and_unit(owners.get(inode, 0), root))
         for inode, (address, port) in sockets.items()
     }
     unnamed = [inode for inode, listener in found.items() if not listener.program]
     if unnamed:
-        time.sleep(_END)
+        time.sleep(_SOCKET_CLOSE_SECONDS)
         left = sockets_of("tcp", root=root)
         found = {inode: listener for inode, listener in found.items() if inode in left or inode not in unnamed}
     return tuple(found.values())
 
 
-def has_log_open(pid: int, *, root: str = "/proc") -> bool:
+def has_wal_open(pid: int, *, root: str = "/proc") -> bool:
     """Return whether a process has a WAL file open that has not been deleted, even if the file has been moved.
 
     Also return true if the open files of the process cannot be read.
@@ -277,25 +284,27 @@ def below(pid: int, *, root: str = "/proc") -> list[int]:
     return reached
 
 
-def above(pid: int, *, root: str = "/proc") -> list[int]:
+def ancestors(pid: int, *, root: str = "/proc") -> list[int]:
     """Return the PIDs of the ancestors of a process, its parent first."""
     status = stat(pid, root=root)
-    return [status.parent, *above(status.parent, root=root)] if status is not None and status.parent else []
+    return [status.parent, *ancestors(status.parent, root=root)] if status is not None and status.parent else []
 
 
-def unit_of(pid: int, *, root: str = "/proc") -> str:
+def systemd_unit(pid: int, *, root: str = "/proc") -> str:
     """Return the systemd service that a process belongs to, such as ``etcd.service``, or an empty string."""
     unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
     return unit.group(1) if unit else ""
 
 
-def companions(pid: int, *, root: str = "/proc") -> list[str]:
+def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the sorted command names of the other processes in the same systemd service as a process.
 
     Ancestors of the process, such as a wrapper script, and its descendants are left out.
     """
-    unit, own = unit_of(pid, root=root), {pid, *above(pid, root=root), *below(pid, root=root)}
-    others = [other for other in every(root=root) if unit and other not in own and unit_of(other, root=root) == unit]
+    unit, own = systemd_unit(pid, root=root), {pid, *ancestors(pid, root=root), *below(pid, root=root)}
+    others = [
+        other for other in every(root=root) if unit and other not in own and systemd_unit(other, root=root) == unit
+    ]
     return sorted({words[0] for other in others for words in [arguments(other, root=root)] if words})
 
 
@@ -327,16 +336,16 @@ def executable(pid: int, *, root: str = "/proc") -> str:
     The kernel keeps the suffix even if the same file is linked to that path again, as ``package_guard`` does. The
     suffix is dropped in that case.
     """
-    path = _link(f"{root}/{pid}/exe")
+    path = _read_link(f"{root}/{pid}/exe")
     with contextlib.suppress(OSError):
-        if path.endswith(DELETED) and os.path.samefile(f"{root}/{pid}/exe", path[: -len(DELETED)]):
-            return path[: -len(DELETED)]
+        if path.endswith(DELETED_SUFFIX) and os.path.samefile(f"{root}/{pid}/exe", path[: -len(DELETED_SUFFIX)]):
+            return path[: -len(DELETED_SUFFIX)]
     return path
 
 
-def directory(pid: int, *, root: str = "/proc") -> str:
+def working_directory(pid: int, *, root: str = "/proc") -> str:
     """Return the working directory of a process."""
-    return _link(f"{root}/{pid}/cwd")
+    return _read_link(f"{root}/{pid}/cwd")
 
 
 def data_of(process: ObservedProcess) -> tuple[str, str | None]:
@@ -344,12 +353,12 @@ def data_of(process: ObservedProcess) -> tuple[str, str | None]:
 
     The WAL directory is ``None`` unless the server has a separate setting for it.
     """
-    settings, start = process.environment, directory(process.pid) or "/"
+    settings, start = process.environment, working_directory(process.pid) or "/"
     path = settings.get("ETCD_DATA_DIR") or f"{settings.get('ETCD_NAME') or 'default'}.etcd"
-    return absolute(start, path, settings.get("ETCD_WAL_DIR", ""))
+    return absolute_directories(start, path, settings.get("ETCD_WAL_DIR", ""))
 
 
-def absolute(start: str, path: str, wal: str) -> tuple[str, str | None]:
+def absolute_directories(start: str, path: str, wal: str) -> tuple[str, str | None]:
     """Resolve the data directory ``path`` and the WAL directory ``wal`` against the working directory ``start``.
 
     Return both absolute paths. The second path is ``None`` if ``wal`` is empty.
@@ -357,25 +366,25 @@ def absolute(start: str, path: str, wal: str) -> tuple[str, str | None]:
     return os.path.normpath(os.path.join(start, path)), os.path.normpath(os.path.join(start, wal)) if wal else None
 
 
-def _address(digits: str) -> str:
+def _parse_hex_address(digits: str) -> str:
     """Convert a hexadecimal address from ``/proc/net``, in 32-bit words of native byte order, to its usual notation."""
     words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
     return str(ipaddress.ip_address(b"".join(words)))
 
 
-def _named(pid: int, root: str) -> tuple[str, str]:
+def _command_and_unit(pid: int, root: str) -> tuple[str, str]:
     """Return the command name and the systemd service of a process. Both are empty if ``pid`` is 0."""
     if not pid:
         return "", ""
-    return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), unit_of(pid, root=root)
+    return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), systemd_unit(pid, root=root)
 
 
 def files(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``."""
-    return [_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
+    return [_read_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
 
 
-def booted(*, root: str = "/proc") -> float:
+def init_start_time(*, root: str = "/proc") -> float:
     """Return when this machine or container booted, as the start time of PID 1 in seconds since the epoch."""
     init = stat(1, root=root)
     return _boot_time(root) + (init.ticks / os.sysconf("SC_CLK_TCK") if init is not None else 0.0)
@@ -403,7 +412,7 @@ def _read(path: str) -> bytes:
         return b""
 
 
-def _link(path: str) -> str:
+def _read_link(path: str) -> str:
     """Return the target of a symbolic link, or an empty string if the link cannot be read."""
     try:
         return os.readlink(path)

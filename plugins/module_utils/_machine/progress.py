@@ -24,8 +24,8 @@ from .waiting import Waiting
 PATIENCE = 300.0  # How long a process may make no progress. A low-priority process has to wait for all other processes.
 # Work per second (see work_of) that does not count as progress: an idle process keeps its connections alive, and an
 # idle etcd server sends heartbeats.
-IDLE, IDLE_SERVER = 0.001, 0.1
-_PAUSE = 1.0
+IDLE_WORK_PER_SECOND, IDLE_SERVER = 0.001, 0.1
+_POLL_SECONDS = 1.0
 
 
 def processor_time(pid: int) -> float:
@@ -61,7 +61,7 @@ def processor_times(pid: int, root: str = "/") -> ProcessorTimes:
     return ProcessorTimes(ran / 1e9, waited / 1e9)
 
 
-def work_of(pid: int) -> float:
+def measure_work(pid: int) -> float:
     """Return a measure of the total work of a process: its CPU seconds plus the megabytes it has read and written.
 
     Network traffic is included. Counters that cannot be read count as zero.
@@ -103,8 +103,8 @@ def _read_io_counters(pid: int) -> str:
 
 
 def work_of_server(pid: int) -> float:
-    """Return ``work_of`` a process plus the seconds that it has waited for a CPU, which is not a stall."""
-    return work_of(pid) + processor_times(pid).waited
+    """Return ``measure_work`` a process plus the seconds that it has waited for a CPU, which is not a stall."""
+    return measure_work(pid) + processor_times(pid).waited
 
 
 class Progress:
@@ -113,7 +113,7 @@ class Progress:
     The process has stalled after ``limit`` seconds in which it did no more than ``idle`` work per second.
     """
 
-    def __init__(self, now: float, limit: float = PATIENCE, idle: float = IDLE) -> None:
+    def __init__(self, now: float, limit: float = PATIENCE, idle: float = IDLE_WORK_PER_SECOND) -> None:
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
@@ -138,9 +138,9 @@ def run(command: t.Sequence[str], patience: float = PATIENCE, **options: t.Any) 
     with subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, errors="replace", **options) as process:
         while True:
             try:
-                out, problem = process.communicate(timeout=_PAUSE)
+                out, problem = process.communicate(timeout=_POLL_SECONDS)
             except subprocess.TimeoutExpired:
-                if progress.stalled(time.monotonic(), work_of(process.pid)):
+                if progress.stalled(time.monotonic(), measure_work(process.pid)):
                     process.kill()
                     raise
             except BaseException:

@@ -17,25 +17,25 @@ import time
 import typing as t
 
 from . import process as _process
-from .files import changed_at, list_directory, read_text, remove_file, write_whole
+from .files import inode_change_time, list_directory, read_text, remove_file, write_whole
 
 # After this time, the run that drained a server is assumed to have been killed, and another run may start the server.
-AWAY_LIMIT = 3600.0
+DRAIN_EXPIRY_SECONDS = 3600.0
 
 # The files that request a reboot on Debian and Ubuntu, on SUSE, and on systems with rpm-ostree.
-_REQUIRED = ("run/reboot-required", "run/reboot-needed", "run/ostree/staged-deployment")
+_REBOOT_REQUEST_FILES = ("run/reboot-required", "run/reboot-needed", "run/ostree/staged-deployment")
 # The Red Hat packages whose update makes dnf's needs-restarting ask for a reboot. Each package is listed with one of
 # its files, whose ctime shows when the package was installed.
-_CORE = {
+_RED_HAT_CORE_PACKAGES = {
     "glibc": "usr/lib64/libc.so.6",
     "systemd": "usr/lib/systemd/systemd",
     "dbus-broker": "usr/bin/dbus-broker-launch",
     "dbus-daemon": "usr/bin/dbus-daemon",
 }
-_MARGIN = 60.0  # allows for the clock being set during the boot
-_NUMBERS = re.compile(r"[\d.-]*")
-_RELEASES = {"deb", "bpo"}  # words in Debian's kernel names that denote a release, not a flavor
-_AWAY = "run/quorum.etcd"
+_BOOT_MARGIN_SECONDS = 60.0  # allows for the clock being set during the boot
+_VERSION_PREFIX = re.compile(r"[\d.-]*")
+_DEBIAN_RELEASE_WORDS = {"deb", "bpo"}  # words in Debian's kernel names that denote a release, not a flavor
+_DRAIN_MARKER_DIRECTORY = "run/quorum.etcd"
 # Linux gives this fixed inode number to the initial PID namespace, which does not belong to a container.
 MACHINE = str(0xEFFFFFFC)
 
@@ -62,16 +62,22 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
     of its host.
     """
     reasons = []
-    booted = _process.booted(root=os.path.join(root, "proc"))
+    booted = _process.init_start_time(root=os.path.join(root, "proc"))
     in_container = os.path.exists(os.path.join(root, "run/systemd/container"))
     if not in_container and _has_newer_kernel(running, booted, root):
         reasons.append("a newer kernel is installed")
     packages = set(read_text(os.path.join(root, "run/reboot-required.pkgs")).split())
     others = sorted(name for name in packages if not (reasons and name.startswith("linux-")))
-    if any(os.path.exists(os.path.join(root, path)) for path in _REQUIRED) and (others or not (reasons and packages)):
+    if any(os.path.exists(os.path.join(root, path)) for path in _REBOOT_REQUEST_FILES) and (
+        others or not (reasons and packages)
+    ):
         reasons.append(f"updates need it: {', '.join(others)}" if others else "updates need it")
     if os_family == "RedHat":
-        updated = [name for name, path in _CORE.items() if changed_at(os.path.join(root, path)) > booted + _MARGIN]
+        updated = [
+            name
+            for name, path in _RED_HAT_CORE_PACKAGES.items()
+            if inode_change_time(os.path.join(root, path)) > booted + _BOOT_MARGIN_SECONDS
+        ]
         reasons += [f"updates need it: {', '.join(updated)}"] if updated else []
     return tuple(reasons)
 
@@ -93,26 +99,26 @@ def _has_newer_kernel(running: str, booted: float, root: str) -> bool:
         path = os.path.join(modules, name, "vmlinuz")
         if os.path.exists(path):
             images.setdefault(name, path)
-    kind, version = _kernel(running)
+    kind, version = _parse_kernel_release(running)
     for name, image in images.items():
-        other, number = _kernel(name)
+        other, number = _parse_kernel_release(name)
         # Also check a module file, because an image on an EFI partition may carry the kernel's build time.
         files = (image, os.path.join(modules, name, "modules.builtin"))
         # New machines often install updates as soon as they have booted.
-        since = booted + _MARGIN if name == running else booted
-        if (name == running or (other == kind and number > version)) and max(map(changed_at, files)) > since:
+        since = booted + _BOOT_MARGIN_SECONDS if name == running else booted
+        if (name == running or (other == kind and number > version)) and max(map(inode_change_time, files)) > since:
             return True
     return False
 
 
-def _kernel(release: str) -> tuple[tuple[str, ...], tuple[list[int], list[int]]]:
+def _parse_kernel_release(release: str) -> tuple[tuple[str, ...], tuple[list[int], list[int]]]:
     """Split a kernel release such as ``6.1.0-18-cloud-amd64`` into its flavor and a comparable version.
 
     The flavor consists of the words in the name, here ``("cloud", "amd")``.
     """
-    numbers = t.cast("t.Match[str]", _NUMBERS.match(release)).group()
+    numbers = t.cast("t.Match[str]", _VERSION_PREFIX.match(release)).group()
     rest = release[len(numbers) :]
-    kind = tuple(word for word in re.findall("[a-z]+", rest) if word not in _RELEASES)
+    kind = tuple(word for word in re.findall("[a-z]+", rest) if word not in _DEBIAN_RELEASE_WORDS)
     return kind, (_integers(numbers), _integers(rest))
 
 
@@ -124,30 +130,30 @@ def _integers(text: str) -> list[int]:
 # --- Drained servers ---
 
 
-def away_until(service: str, root: str = "/") -> float:
+def drained_until(service: str, root: str = "/") -> float:
     """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained."""
     with contextlib.suppress(ValueError):
-        until = float(read_text(_path(service, root)))
+        until = float(read_text(_drain_marker_path(service, root)))
         # A marker that expires too far in the future, because the clock was set back, is ignored.
-        return until if time.time() < until <= time.time() + AWAY_LIMIT else 0.0
+        return until if time.time() < until <= time.time() + DRAIN_EXPIRY_SECONDS else 0.0
     return 0.0
 
 
 def set_away(service: str, away: bool, root: str = "/") -> None:
     """Create the drain marker of a service if ``away`` is true, or else remove it.
 
-    The marker expires after ``AWAY_LIMIT``.
+    The marker expires after ``DRAIN_EXPIRY_SECONDS``.
 
     :raises OSError: the marker cannot be written or removed.
     """
-    path = _path(service, root)
+    path = _drain_marker_path(service, root)
     if away:
         os.makedirs(os.path.dirname(path), exist_ok=True)
-        write_whole(path, f"{int(time.time() + AWAY_LIMIT)}\n", 0o644)
+        write_whole(path, f"{int(time.time() + DRAIN_EXPIRY_SECONDS)}\n", 0o644)
     else:
         remove_file(path)
 
 
-def _path(service: str, root: str) -> str:
+def _drain_marker_path(service: str, root: str) -> str:
     """Return the path of a service's drain marker."""
-    return os.path.join(root, _AWAY, f"{service}.away")
+    return os.path.join(root, _DRAIN_MARKER_DIRECTORY, f"{service}.away")

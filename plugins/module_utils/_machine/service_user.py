@@ -30,12 +30,12 @@ class Owner:
     @classmethod
     def current(cls) -> Owner:
         """Return the effective user and group of this process. A numeric ID stands in for a missing name."""
-        return cls(_name_of(os.geteuid(), pwd.getpwuid), _name_of(os.getegid(), grp.getgrgid))
+        return cls(_name_or_id(os.geteuid(), pwd.getpwuid), _name_or_id(os.getegid(), grp.getgrgid))
 
     @classmethod
     def of(cls, status: os.stat_result) -> Owner:
         """Return the user and group that own a file. A numeric ID stands in for a missing name."""
-        return cls(_name_of(status.st_uid, pwd.getpwuid), _name_of(status.st_gid, grp.getgrgid))
+        return cls(_name_or_id(status.st_uid, pwd.getpwuid), _name_or_id(status.st_gid, grp.getgrgid))
 
     @classmethod
     def named(cls, user: str, group: str = "") -> Owner:
@@ -45,7 +45,7 @@ class Owner:
         name.
         """
         try:
-            return cls(user, group or _name_of(pwd.getpwnam(user).pw_gid, grp.getgrgid))
+            return cls(user, group or _name_or_id(pwd.getpwnam(user).pw_gid, grp.getgrgid))
         except KeyError:
             return cls(user, group or user)
 
@@ -85,7 +85,7 @@ class Owner:
         if self.group != self.user:
             lines.insert(0, f"g {self.group} -\n")
         with changing(path, "written", DataError):
-            make_public(sysusers_dir)
+            make_public_directory(sysusers_dir)
             write_whole(path, "".join(lines), 0o644)
         code, out, err = run(["systemd-sysusers", path])
         if code == 0 and not self.missing():
@@ -187,17 +187,17 @@ def refuse_foreign_link(path: str) -> None:
         )
 
 
-def make_public(path: str) -> None:
+def make_public_directory(path: str) -> None:
     """Create a directory and its missing parents with mode 0755, regardless of the umask."""
     if not path or os.path.isdir(path):
         return
-    make_public(os.path.dirname(path))
+    make_public_directory(os.path.dirname(path))
     with contextlib.suppress(FileExistsError):
         os.mkdir(path)
         os.chmod(path, 0o755)
 
 
-def _name_of(number: int, observe: t.Callable[[int], t.Any]) -> str:
+def _name_or_id(number: int, observe: t.Callable[[int], t.Any]) -> str:
     """Look up the name of a user or group ID with ``observe``. Return the ID as a string if it has no name."""
     try:
         return str(observe(number)[0])

@@ -37,12 +37,12 @@ _FAMILIES = {  # other distributions list one of these IDs in ID_LIKE
     "gentoo": "Gentoo",
 }
 # Addresses reserved for documentation, which use the default route. Nothing is sent to them.
-_ELSEWHERE = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8::1"))
+_DOCUMENTATION_ADDRESSES = ((socket.AF_INET, "192.0.2.1"), (socket.AF_INET6, "2001:db8::1"))
 _GLOBAL_SCOPE = "00"
 # Linux constants: a socket option and its value, which Python's socket module lacks, and an address flag in
 # /proc/net/if_inet6.
 _ADDRESS_PREFERENCES, _PREFER_STABLE = 72, 2
-_TEMPORARY = 1
+_TEMPORARY_ADDRESS_FLAG = 1
 
 
 def observe(*, root: str = "/") -> ObservedSystem:
@@ -65,7 +65,7 @@ def observe(*, root: str = "/") -> ObservedSystem:
         distribution_version=release.get("VERSION_ID", ""),
         service_manager="systemd" if os.path.isdir(os.path.join(root, "run/systemd/system")) else "",
         uid=os.geteuid(),
-        own_names=_own_names(root),
+        own_names=_loopback_host_names(root),
         temporary=temporary,
         boot_id=boot_id(root),
         pid_namespace=pid_namespace(),
@@ -89,7 +89,7 @@ def _default_address(addresses: t.Sequence[str]) -> str:
     Without a default route, return the only entry of ``addresses``, or an empty string if there is not exactly one
     entry.
     """
-    sources = (_source_address(family, elsewhere) for family, elsewhere in _ELSEWHERE)
+    sources = (_source_address(family, elsewhere) for family, elsewhere in _DOCUMENTATION_ADDRESSES)
     return next(filter(None, sources), addresses[0] if len(addresses) == 1 else "")
 
 
@@ -123,7 +123,7 @@ def usable_addresses(root: str) -> tuple[str, ...]:
 
 def temporary_addresses(root: str) -> tuple[str, ...]:
     """Return this machine's temporary IPv6 addresses (privacy extensions), which expire after some days."""
-    return tuple(sorted(str(address) for address, flags in _ipv6_addresses(root) if flags & _TEMPORARY))
+    return tuple(sorted(str(address) for address, flags in _ipv6_addresses(root) if flags & _TEMPORARY_ADDRESS_FLAG))
 
 
 def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
@@ -134,7 +134,7 @@ def _ipv6_addresses(root: str) -> t.Iterator[tuple[ipaddress.IPv6Address, int]]:
             yield ipaddress.IPv6Address(int(digits, 16)), int(flags, 16)
 
 
-def _own_names(root: str) -> tuple[str, ...]:
+def _loopback_host_names(root: str) -> tuple[str, ...]:
     """Return the host names that ``/etc/hosts`` maps to a loopback address, except for names like ``localhost``."""
     host_names: set[str] = set()
     for line in read_text(os.path.join(root, "etc/hosts")).splitlines():

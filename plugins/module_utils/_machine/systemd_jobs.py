@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.model import RunCommand
 
-_STARTS = ("start", "restart", "try-restart", "reload-or-start")
+_START_JOB_TYPES = ("start", "restart", "try-restart", "reload-or-start")
 _AFTER = re.compile(r"^After=(.*)$", re.MULTILINE)
 
 
@@ -25,7 +25,7 @@ class Job(t.NamedTuple):
 def start_jobs(run: RunCommand) -> dict[str, Job]:
     """Return the queued and running systemd jobs that start or restart a unit, by unit name."""
     listed = run(["systemctl", "list-jobs", "--no-legend", "--full"])[1]
-    rows = [row for row in map(str.split, listed.splitlines()) if len(row) == 4 and row[2] in _STARTS]
+    rows = [row for row in map(str.split, listed.splitlines()) if len(row) == 4 and row[2] in _START_JOB_TYPES]
     orders = _ordered_after([unit for _id, unit, _type, _state in rows], run)
     return {unit: Job(state == "running", after) for (_id, unit, _type, state), after in zip(rows, orders)}
 

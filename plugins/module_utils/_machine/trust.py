@@ -29,7 +29,7 @@ _GROUP_ACCESS, _OTHERS_ACCESS = 0o050, 0o005
 _NOBODY_ID = 65534
 # A script that drops privileges and runs a command. The new session has no controlling terminal, and the alarm survives
 # exec, so it limits the command's run time.
-_RUN_AS = """\
+_DROP_PRIVILEGES_SCRIPT = """\
 import os, signal, sys
 os.setsid()
 os.chdir("/")
@@ -127,7 +127,7 @@ def privilege_drop_for(binary: str) -> list[str]:
             return []
         if untrusted is not None and untrusted.owner != user_name(0):
             uid, gid = pwd.getpwnam(untrusted.owner)[2:4]
-    return [sys.executable, "-I", "-S", "-c", _RUN_AS, str(uid), str(gid)]
+    return [sys.executable, "-I", "-S", "-c", _DROP_PRIVILEGES_SCRIPT, str(uid), str(gid)]
 
 
 def reclaim_directory(path: str, service_user: str) -> None:

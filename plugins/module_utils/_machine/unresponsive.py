@@ -20,7 +20,7 @@ import time
 import typing as t
 
 from .._core.errors import DataError
-from .progress import IDLE, work_of
+from .progress import IDLE_WORK_PER_SECOND, measure_work
 from .waiting import Waiting
 
 Result = t.TypeVar("Result")
@@ -50,9 +50,9 @@ def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
             os._exit(0)
     os.close(writer)
     with open(reader, "rb") as pipe:
-        waiting = Waiting(path, time.monotonic(), SILENCE_SECONDS, IDLE)
+        waiting = Waiting(path, time.monotonic(), SILENCE_SECONDS, IDLE_WORK_PER_SECOND)
         while not select.select([pipe], [], [], _POLL_SECONDS)[0]:
-            waiting = waiting.with_work(time.monotonic(), work_of(child))
+            waiting = waiting.with_work(time.monotonic(), measure_work(child))
             if waiting.is_over(time.monotonic()):
                 os.kill(child, signal.SIGKILL)  # do not wait for the child, which may never exit
                 raise Unresponsive(

@@ -16,7 +16,7 @@ import typing as t
 Item = t.TypeVar("Item")
 Result = t.TypeVar("Result")
 
-_MOST = 32
+_MAX_THREADS = 32
 _SAMPLES_PER_LIMIT = 10
 
 
@@ -109,5 +109,5 @@ def in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -> li
     todo = list(items)
     if len(todo) < 2:
         return [call(item) for item in todo]
-    with concurrent.futures.ThreadPoolExecutor(min(len(todo), _MOST)) as pool:
+    with concurrent.futures.ThreadPoolExecutor(min(len(todo), _MAX_THREADS)) as pool:
         return list(pool.map(call, todo))

@@ -118,12 +118,12 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
         option = "login_password" if "login_user" in params else "password"
         raise InvalidInput(f"The user {params['user']} has no password.", remedy=f"Set {option}.")
     check_timeout(params["timeout"])
-    files = {name: present_path(params[name]) for name in ("ca_path", "client_cert", "client_key")}
+    files = {name: resolve_moved_pki_path(params[name]) for name in ("ca_path", "client_cert", "client_key")}
     cluster_id = parse_id(params["cluster_id"], "cluster") if params["cluster_id"] else ""
     return fill(Connection, params, **files, user=params["user"] or None, cluster_id=cluster_id)
 
 
-def present_path(path: str | None) -> str | None:
+def resolve_moved_pki_path(path: str | None) -> str | None:
     """Return the path of a certificate or key, or its new location if the role has moved the file.
 
     On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``. Return ``None`` if

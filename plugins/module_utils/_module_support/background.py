@@ -25,7 +25,9 @@ from .._machine.waiting import Waiting
 OPTIONS = {"return_after": {"type": "float", "default": 0.0}, "job": {"type": "str"}}
 """The options of a module that works in the background, as documented in the fragment ``_background``."""
 
-_KEPT = 600.0  # How long a finished job waits for its outcome to be collected. The run may have been killed.
+_OUTCOME_RETENTION_SECONDS = (
+    600.0  # How long a finished job waits for its outcome to be collected. The run may have been killed.
+)
 _RETRY_SECONDS = 0.1
 
 Result = t.Dict[str, t.Any]
@@ -46,7 +48,7 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
         connection.settimeout(params["return_after"])
         try:
             _connect(connection, job, params["return_after"])
-            if not _is_own(connection):
+            if not _is_same_user(connection):
                 raise ConnectionRefusedError
             outcome = json.loads(b"".join(iter(lambda: connection.recv(1 << 16), b"")))
             connection.sendall(b"!")
@@ -87,13 +89,13 @@ def _start(work: t.Callable[[], Result]) -> str:
         listener.listen()
         if not os.fork():
             try:
-                _carry_out(work, listener)
+                _run_job(work, listener)
             finally:
                 os._exit(0)
     return job
 
 
-def _carry_out(work: t.Callable[[], Result], listener: socket.socket) -> None:
+def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
     """Run ``work`` in the detached child process, then offer the outcome on ``listener`` until a caller confirms it."""
     os.setsid()
     nowhere = os.open(os.devnull, os.O_RDWR)
@@ -105,18 +107,18 @@ def _carry_out(work: t.Callable[[], Result], listener: socket.socket) -> None:
         outcome = {"message": error.message, "remedy": error.remedy, "details": error.details}
     except Exception as error:  # noqa: BLE001 - the module reports it
         outcome = {"message": repr(error), "remedy": "", "details": {"exception": traceback.format_exc()}}
-    listener.settimeout(_KEPT)
+    listener.settimeout(_OUTCOME_RETENTION_SECONDS)
     is_delivered = False
     while not is_delivered:
         connection = listener.accept()[0]
         with connection, contextlib.suppress(OSError):  # earlier callers have already disconnected
-            if _is_own(connection):
+            if _is_same_user(connection):
                 connection.sendall(json.dumps(outcome).encode())
                 connection.shutdown(socket.SHUT_WR)
                 is_delivered = bool(connection.recv(1))
 
 
-def _is_own(connection: socket.socket) -> bool:
+def _is_same_user(connection: socket.socket) -> bool:
     """Return whether the process at the other end of a Unix socket runs as the same user."""
     _pid, user, _group = struct.unpack("3i", connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 12))
     return bool(user == os.geteuid())

@@ -18,8 +18,8 @@ from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process
 from .server_process import read_surroundings, with_host_paths
-from .static_pods import is_back
-from .supervisor_search import idle_keeper, keeper_of, kept_server
+from .static_pods import has_active_manifest
+from .supervisor_search import find_containerized_server, find_idle_supervisor, find_supervisor
 from .supervisors import Keepers
 
 
@@ -36,17 +36,21 @@ class AdoptableService(Service):
         self.name = systemd.name
         self.path = systemd.path
         self._systemd = systemd
-        self._keepers = Keepers(systemd, run)
+        self._supervisors = Keepers(systemd, run)
         self._run = run
         self._data_dirs = tuple(filter(None, (data_dir, former_data_dir)))
         self._files = files
-        self._keeper_by_pid: dict[int, Keeper | None] = {}
+        self._supervisor_by_pid: dict[int, Keeper | None] = {}
         self._surroundings_by_pid: dict[int, dict[str, tuple[str, ...]]] = {}
 
     def observed(self) -> ObservedService:
         """Return the state of the unit, including any supervisor that runs the server or may start it."""
         unit_state = self._systemd.observed()
-        return self._with_former_keeper(unit_state) if self._files.is_managed() else self._with_keeper(unit_state)
+        return (
+            self._with_previous_supervisor(unit_state)
+            if self._files.is_managed()
+            else self._with_supervisor(unit_state)
+        )
 
     def observe(self, pid: int) -> ObservedProcess | None:
         """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
@@ -54,14 +58,14 @@ class AdoptableService(Service):
         For an unmanaged server, the result has absolute paths as this host sees them, and includes its
         ``surroundings``.
         """
-        process, keeper = self._systemd.observe(pid), self._keeper_by_pid.get(pid)
+        process, keeper = self._systemd.observe(pid), self._supervisor_by_pid.get(pid)
         if process is None:
             return None
         if not self._files.is_managed():
             if pid not in self._surroundings_by_pid:
                 unit, drop_ins = self._systemd.effective_unit()
                 self._surroundings_by_pid[pid] = read_surroundings(pid, keeper, unit, drop_ins, self._run)
-            settings = with_absolute_paths(process.environment, _process.directory(pid) or "/")
+            settings = with_absolute_paths(process.environment, _process.working_directory(pid) or "/")
             process = dataclasses.replace(process, environment=settings, surroundings=self._surroundings_by_pid[pid])
         return process if keeper is None else with_host_paths(process, keeper)
 
@@ -80,17 +84,17 @@ class AdoptableService(Service):
         """Stop the server, but leave its container's restart policy unchanged. See ``Keepers.pause``."""
         observed = self.observed()
         self._systemd.stop()
-        keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper
+        keeper = self._supervisor_by_pid.get(observed.main_pid) or observed.keeper
         if keeper is not None and not keeper.unit:
-            self._keepers.pause(keeper, observed.main_pid)
+            self._supervisors.pause(keeper, observed.main_pid)
 
     def stop(self) -> None:
         """Stop the unit, and permanently stop any server that a supervisor runs or is about to start."""
         self._systemd.stop()
         observed = self.observed()
-        keeper = self._keeper_by_pid.get(observed.main_pid) or observed.keeper or self._returning_keeper()
+        keeper = self._supervisor_by_pid.get(observed.main_pid) or observed.keeper or self._returning_supervisor()
         if keeper is not None:
-            self._keepers.stop(keeper, observed.main_pid)
+            self._supervisors.stop(keeper, observed.main_pid)
 
     # The following operations do not involve the supervisor.
 
@@ -118,7 +122,7 @@ class AdoptableService(Service):
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         return self._systemd.log(since=since, lines=lines)
 
-    def _with_keeper(self, observed: ObservedService) -> ObservedService:
+    def _with_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.
 
         If the server runs in a container, it becomes the main process, because the main process of another tool's unit
@@ -127,35 +131,35 @@ class AdoptableService(Service):
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
         origin = interrupted_origin(self._files)  # a rollback may have moved the data back there
-        pid = kept_server([*self._data_dirs, *([origin.data] if origin is not None else [])])
-        if pid and pid not in self._keeper_by_pid:
-            self._keeper_by_pid[pid] = keeper_of(pid, self.name, self._run)
-        if self._keeper_by_pid.get(pid) is not None:
+        pid = find_containerized_server([*self._data_dirs, *([origin.data] if origin is not None else [])])
+        if pid and pid not in self._supervisor_by_pid:
+            self._supervisor_by_pid[pid] = find_supervisor(pid, self.name, self._run)
+        if self._supervisor_by_pid.get(pid) is not None:
             return dataclasses.replace(observed, main_pid=pid, state="active")
-        if self._returning_keeper() is not None and observed.state != "failed":
+        if self._returning_supervisor() is not None and observed.state != "failed":
             return dataclasses.replace(observed, main_pid=0, state="activating")
-        return dataclasses.replace(observed, keeper=self._idle_keeper)
+        return dataclasses.replace(observed, keeper=self._idle_supervisor)
 
-    def _with_former_keeper(self, observed: ObservedService) -> ObservedService:
+    def _with_previous_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for an adopted server's previous supervisor if that has been set up again.
 
         For example, kubeadm rewrites the manifest, and the kubelet may then start before the unit at boot. Kubespray
         rewrites its unit.
         """
-        keeper = self._former_keeper()
-        has_manifest = keeper is not None and is_back(keeper)
+        keeper = self._previous_supervisor()
+        has_manifest = keeper is not None and has_active_manifest(keeper)
         if keeper is None or (_process.is_etcd(observed.main_pid) and not has_manifest):
             return observed
-        pid = kept_server(self._data_dirs)
+        pid = find_containerized_server(self._data_dirs)
         # Ignore a server that only fails because the unit's server has the ports.
-        if pid and _process.has_log_open(pid):
-            present = keeper if has_manifest else keeper_of(pid, self.name, self._run)
+        if pid and _process.has_wal_open(pid):
+            present = keeper if has_manifest else find_supervisor(pid, self.name, self._run)
             if present is not None:
-                self._keeper_by_pid[pid] = present
+                self._supervisor_by_pid[pid] = present
                 return dataclasses.replace(observed, main_pid=pid, state="active")
         return dataclasses.replace(observed, keeper=keeper) if has_manifest else observed
 
-    def _former_keeper(self) -> Keeper | None:
+    def _previous_supervisor(self) -> Keeper | None:
         """Return the supervisor that ran the server before its adoption, or ``None`` if there is none on record."""
         try:
             former = self._files.former()
@@ -163,12 +167,14 @@ class AdoptableService(Service):
             return None
         return former.keeper if former is not None else None
 
-    def _returning_keeper(self) -> Keeper | None:
+    def _returning_supervisor(self) -> Keeper | None:
         """Return the supervisor that a rollback has asked to restart its server, which takes a while, or ``None``."""
         previous = self._files.previous()
         return previous.keeper if previous is not None and previous.unit == self.unit() else None
 
     @functools.cached_property
-    def _idle_keeper(self) -> Keeper | None:
+    def _idle_supervisor(self) -> Keeper | None:
         """The supervisor of a stopped server with this instance's data, if any."""
-        return next(filter(None, (idle_keeper(path, self._systemd, self._run) for path in self._data_dirs)), None)
+        return next(
+            filter(None, (find_idle_supervisor(path, self._systemd, self._run) for path in self._data_dirs)), None
+        )

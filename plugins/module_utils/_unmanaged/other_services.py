@@ -15,17 +15,19 @@ import re
 from .._core.model import Keeper
 from .._machine import process as _process
 from .._machine.files import read_text
-from .static_pods import pod_of
+from .static_pods import find_pod_by_arguments
 
 # Kubernetes distributions, by a string in the command line of their etcd.
 _DISTRIBUTIONS = {"/server/db/etcd/config": "RKE 2", "/etc/kubernetes/static-pod-": "OpenShift"}
 _K0S = "k0s"
 _NIXOS = "/etc/NIXOS"  # NixOS generates all units from its configuration, and they are read-only
 # LXC, Incus and systemd-nspawn containers run their own systemd, so Ansible treats them as separate hosts.
-_SYSTEM = re.compile(r"/lxc(?:\.payload\.|/)([^/\s]+)|/(?:machine-|systemd-nspawn@)([^/\s]+)\.(?:scope|service)")
+_SYSTEM_CONTAINER_CGROUP = re.compile(
+    r"/lxc(?:\.payload\.|/)([^/\s]+)|/(?:machine-|systemd-nspawn@)([^/\s]+)\.(?:scope|service)"
+)
 
 
-def foreign_keeper(pid: int) -> Keeper | None:
+def find_owning_product(pid: int) -> Keeper | None:
     """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
 
     Return ``None`` for any other server, such as a static pod of kubeadm.
@@ -33,32 +35,32 @@ def foreign_keeper(pid: int) -> Keeper | None:
     words = _process.arguments(pid) or ()
     name = next((name for sign, name in _DISTRIBUTIONS.items() if sign in " ".join(words)), "")
     cgroup = read_text(f"/proc/{pid}/cgroup") if _process.in_container(pid) else ""
-    unit, system = _process.unit_of(pid), _SYSTEM.search(cgroup)
-    if any(_program(other) == _K0S for other in _process.above(pid)):
+    unit, system = _process.systemd_unit(pid), _SYSTEM_CONTAINER_CGROUP.search(cgroup)
+    if any(_binary_name(other) == _K0S for other in _process.ancestors(pid)):
         name = _K0S
     elif unit.startswith("snap."):
         name = f"the snap {unit.split('.')[1]}"
     elif system is not None:
         name = f"the system container {system.group(1) or system.group(2)}"
-    elif not name and "kubepods" in cgroup and pod_of(words) is None:
+    elif not name and "kubepods" in cgroup and find_pod_by_arguments(words) is None:
         name = "a pod of Kubernetes"
     elif not name and os.path.exists(_NIXOS):
         name = "the configuration of NixOS"
     return _owner(name) if name else None
 
 
-def embedding() -> Keeper | None:
+def find_embedding_process() -> Keeper | None:
     """Find a process that embeds an etcd member, as k3s does, and return it as a supervisor that prevents an adoption.
 
     Such a process is not etcd, but has a WAL file open. Return ``None`` if there is no such process.
     """
     for pid in _process.every():
         if any("/member/wal/" in path for path in _process.files(pid)) and not _process.is_etcd(pid):
-            return _owner(_program(pid))
+            return _owner(_binary_name(pid))
     return None
 
 
-def _program(pid: int) -> str:
+def _binary_name(pid: int) -> str:
     """Return the file name of a process's binary."""
     return os.path.basename(_process.executable(pid))
 

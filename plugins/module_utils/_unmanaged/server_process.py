@@ -21,7 +21,7 @@ from .static_pods import KUBELET
 from .supervisor_search import host_data_dir
 
 _NETWORKS_WITHOUT_DNS = ("bridge", "host", "none", "podman")
-_DATA = "ETCD_DATA_DIR"
+_DATA_DIR_VARIABLE = "ETCD_DATA_DIR"
 _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 
 
@@ -34,7 +34,7 @@ def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess
     environment = {name: _PATH.sub(replaced, value) for name, value in process.environment.items()}
     if keeper.ports is not None:
         environment = seen_from_host(environment, keeper.ports)
-    environment[_DATA] = host_data_dir(process.pid) or environment.get(_DATA, "")
+    environment[_DATA_DIR_VARIABLE] = host_data_dir(process.pid) or environment.get(_DATA_DIR_VARIABLE, "")
     # The host may have a different binary at the same path.
     return dataclasses.replace(
         process, environment=environment, executable=f"container:{process.executable}", replaced=False, keeper=keeper
@@ -51,10 +51,10 @@ def read_surroundings(
     """
     own = {
         **of_unit(unit),
-        **of_process(_process.environment(pid), _process.outputs(pid), len(os.sched_getaffinity(0))),
+        **of_process(_process.environment(pid), _process.output_targets(pid), len(os.sched_getaffinity(0))),
     }
     if keeper is None:
-        own["ExecStart"] = [*own.get("ExecStart", ()), *_process.companions(pid)]
+        own["ExecStart"] = [*own.get("ExecStart", ()), *_process.other_commands_in_unit(pid)]
     elif keeper.kind != KUBELET:
         engine = Engine(keeper.kind, run)
         for container in engine.described(keeper.name):

@@ -21,28 +21,28 @@ from .._machine.files import changing, read_text, sync
 
 KUBELET = "kubelet"
 
-_DIRECTORY = "/etc/kubernetes/manifests"
+_DEFAULT_MANIFEST_DIRECTORY = "/etc/kubernetes/manifests"
 _OPTION = re.compile(r"--(config|pod-manifest-path)(?:=|\Z)(.*)")
 _STATIC_POD_PATH = re.compile(r"^staticPodPath: *[\"']?([^\s\"'#]+)", re.MULTILINE)
-_IDENTIFYING = re.compile(r"--(?:data-dir|name|initial-advertise-peer-urls)=")
+_IDENTIFYING_FLAG = re.compile(r"--(?:data-dir|name|initial-advertise-peer-urls)=")
 
 
-def pod_of(arguments: t.Sequence[str]) -> Keeper | None:
+def find_pod_by_arguments(arguments: t.Sequence[str]) -> Keeper | None:
     """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches."""
-    return _keeper([word for word in arguments if _IDENTIFYING.match(word)])
+    return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 
 
-def keeper_of_data(data_dir: str) -> Keeper | None:
+def find_pod_by_data_dir(data_dir: str) -> Keeper | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
     The server need not be running.
     """
-    keeper = _keeper(["--data-dir=", f"path: {data_dir}\n"])
+    keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.
     return keeper if keeper is None or os.path.exists(keeper.name) else Keeper(KUBELET, keeper.name)
 
 
-def is_back(keeper: Keeper) -> bool:
+def has_active_manifest(keeper: Keeper) -> bool:
     """Return whether the supervisor is the kubelet and its manifest is in the manifest directory.
 
     After an adoption, this means that kubeadm has rewritten the manifest, and the kubelet runs the pod again.
@@ -50,7 +50,7 @@ def is_back(keeper: Keeper) -> bool:
     return keeper.kind == KUBELET and os.path.exists(keeper.name)
 
 
-def _keeper(words: t.Sequence[str]) -> Keeper | None:
+def _find_pod(words: t.Sequence[str]) -> Keeper | None:
     """Return the kubelet as a supervisor if a manifest, active or moved away, contains all ``words``, else ``None``.
 
     The supervisor's ``name`` is the manifest's path in the manifest directory. Its ``problem`` is set if the kubelet is
@@ -59,7 +59,7 @@ def _keeper(words: t.Sequence[str]) -> Keeper | None:
     commands = map(_process.arguments, _process.every())
     kubelet = next((own for own in commands if own and os.path.basename(own[0]) == KUBELET), None)
     directory = manifest_directory(kubelet or ())
-    name, moved = _manifest(directory, words), _manifest(os.path.dirname(directory), words)
+    name, moved = _find_manifest(directory, words), _find_manifest(os.path.dirname(directory), words)
     if not (name or moved):
         return None
     path = os.path.join(directory, name or moved)  # a killed run may already have moved the manifest
@@ -69,9 +69,9 @@ def _keeper(words: t.Sequence[str]) -> Keeper | None:
             "the kubelet is down, and so cannot stop the pod",
             "Start the kubelet: systemctl start kubelet.",
         )
-    elif name and os.path.lexists(moved_manifest(path)):
-        problem = f"{moved_manifest(path)} already exists, and the pod's manifest would be moved to that path"
-        remedy = f"Move {moved_manifest(path)} to another directory."
+    elif name and os.path.lexists(moved_manifest_path(path)):
+        problem = f"{moved_manifest_path(path)} already exists, and the pod's manifest would be moved to that path"
+        remedy = f"Move {moved_manifest_path(path)} to another directory."
     return Keeper(KUBELET, path, problem=problem, remedy=remedy)
 
 
@@ -83,10 +83,10 @@ def manifest_directory(kubelet: t.Sequence[str]) -> str:
         if match is not None:
             options[match.group(1)] = match.group(2) or following
     configured = _STATIC_POD_PATH.search(read_text(options["config"])) if "config" in options else None
-    return options.get("pod-manifest-path") or (configured.group(1) if configured else _DIRECTORY)
+    return options.get("pod-manifest-path") or (configured.group(1) if configured else _DEFAULT_MANIFEST_DIRECTORY)
 
 
-def moved_manifest(manifest: str) -> str:
+def moved_manifest_path(manifest: str) -> str:
     """Return the path at which a manifest is kept while its pod must not run: one directory further up."""
     return os.path.join(os.path.dirname(os.path.dirname(manifest)), os.path.basename(manifest))
 
@@ -97,13 +97,13 @@ def remove_manifest(manifest: str) -> None:
     A manifest that was moved earlier is replaced.
     """
     if os.path.exists(manifest):
-        _move(manifest, moved_manifest(manifest))
+        _move(manifest, moved_manifest_path(manifest))
 
 
 def restore(manifest: str) -> None:
     """Move a manifest back so that the kubelet runs its pod again, unless a manifest is already in its place."""
-    if os.path.exists(moved_manifest(manifest)) and not os.path.exists(manifest):
-        _move(moved_manifest(manifest), manifest)
+    if os.path.exists(moved_manifest_path(manifest)) and not os.path.exists(manifest):
+        _move(moved_manifest_path(manifest), manifest)
 
 
 def _move(source: str, target: str) -> None:
@@ -112,7 +112,7 @@ def _move(source: str, target: str) -> None:
         sync(os.path.dirname(target))
 
 
-def _manifest(directory: str, words: t.Sequence[str]) -> str:
+def _find_manifest(directory: str, words: t.Sequence[str]) -> str:
     """Return the name of the first file in ``directory`` that contains all ``words``, or an empty string.
 
     This is a plain text search, because not every host has a YAML parser.

@@ -26,8 +26,8 @@ from .._deployment.containers import ENGINES, Engine
 from .._deployment.service import Service
 from .._machine import process as _process
 from .._machine.mounts import host_path, is_below
-from .other_services import foreign_keeper
-from .static_pods import KUBELET, keeper_of_data, pod_of
+from .other_services import find_owning_product
+from .static_pods import KUBELET, find_pod_by_arguments, find_pod_by_data_dir
 
 _PODMAN_RESTART = "podman-restart.service"
 _ETCD = re.compile(r"(?:^|/)etcd(?:[:@]|$)")
@@ -41,19 +41,22 @@ def data_in_containers() -> dict[int, str]:
     return {pid: host_data_dir(pid) for pid in _process.servers() if _process.in_container(pid)}
 
 
-def kept_server(directories: t.Iterable[str]) -> int:
+def find_containerized_server(directories: t.Iterable[str]) -> int:
     """Return the PID of the containerized server whose data directory is one of the host's ``directories``, or 0."""
     places = [os.path.realpath(path) for path in directories]
     return next((pid for pid, path in data_in_containers().items() if path and os.path.realpath(path) in places), 0)
 
 
-def keeper_of(pid: int, service: str, run: RunCommand) -> Keeper | None:
+def find_supervisor(pid: int, service: str, run: RunCommand) -> Keeper | None:
     """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
     :param service: the name of the unit that would replace the supervisor.
     """
     keeper = (
-        foreign_keeper(pid) or pod_of(_process.arguments(pid)) or _container_of(pid, run) or _unsupported_keeper(pid)
+        find_owning_product(pid)
+        or find_pod_by_arguments(_process.arguments(pid))
+        or _find_container_by_pid(pid, run)
+        or _unsupported_supervisor(pid)
     )
     if not keeper.problem:
         problem, remedy = _obstacle(pid, keeper)
@@ -87,7 +90,7 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
     )
 
 
-def idle_keeper(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:
+def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:
     """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
     Such a supervisor may start the server again at any time.
@@ -96,7 +99,7 @@ def idle_keeper(data_dir: str, service: Service, run: RunCommand) -> Keeper | No
     """
     if not os.path.isdir(os.path.join(data_dir, "member")):
         return None
-    keeper = keeper_of_data(data_dir) or _container_with(data_dir, run)
+    keeper = find_pod_by_data_dir(data_dir) or _find_container_by_data_dir(data_dir, run)
     if keeper is not None and re.search(rf"{keeper.kind}\b.*\b{re.escape(keeper.name)}\b", service.unit() or ""):
         keeper = dataclasses.replace(keeper, unit=f"{service.name}.service")
     return _with_takeover_problem(keeper, service.name, run)
@@ -120,7 +123,7 @@ def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand)
 
 def _can_disable_restarts(keeper: Keeper, run: RunCommand) -> bool:
     """Return whether a container with a restart policy can be kept from starting at the next boot."""
-    if Engine(keeper.kind, run).changes_restarts():
+    if Engine(keeper.kind, run).can_set_restart_policy():
         return True
     return run(["systemctl", "is-enabled", "--quiet", _PODMAN_RESTART])[0] != 0
 
@@ -131,17 +134,17 @@ def host_data_dir(pid: int) -> str:
     return host_path(pid, _process.data_of(process)[0]) if process is not None else ""
 
 
-def _container_of(pid: int, run: RunCommand) -> Keeper | None:
+def _find_container_by_pid(pid: int, run: RunCommand) -> Keeper | None:
     """Return the Docker or Podman container in which a process runs, as a supervisor, or ``None``.
 
     The result includes the published ports and any problem that prevents an adoption.
     """
-    ancestors = {pid, *_process.above(pid)}
+    ancestors = {pid, *_process.ancestors(pid)}
     for engine in (Engine(name, run) for name in ENGINES):
         for container in engine.unmanaged():
             if container["State"]["Pid"] in ancestors:
-                keeper = _keeper(engine, container)
-                keeper = dataclasses.replace(keeper, unit=keeper.unit or _unit_of_client(engine.name, container))
+                keeper = _container_supervisor(engine, container)
+                keeper = dataclasses.replace(keeper, unit=keeper.unit or _find_client_unit(engine.name, container))
                 scheduler, has_own_network = scheduler_of(container), _process.has_own_network(pid)
                 problem = remedy = ""
                 if scheduler:
@@ -160,22 +163,22 @@ def _container_of(pid: int, run: RunCommand) -> Keeper | None:
     return None
 
 
-def _keeper(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
+def _container_supervisor(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
     """Convert a container's ``inspect`` output to a supervisor, with the systemd unit from Podman's label."""
     unit = labels_of(container).get("PODMAN_SYSTEMD_UNIT", "")
     return Keeper(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
 
 
-def _unsupported_keeper(pid: int) -> Keeper:
+def _unsupported_supervisor(pid: int) -> Keeper:
     """Return a supervisor that prevents an adoption, for any other runtime, such as rootless Podman or runc."""
-    unit = _process.unit_of(pid)
+    unit = _process.systemd_unit(pid)
     problem = f"it is in a container{f' of {unit}' if unit else ''} that is not run by rootful Docker or Podman"
     data = host_data_dir(pid) or "a directory of the host"
     remedy = f"First run the server with rootful Docker or Podman, or without a container, with the data in {data}."
     return Keeper("rootless", unit, problem=problem, remedy=remedy)
 
 
-def _container_with(data_dir: str, run: RunCommand) -> Keeper | None:
+def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Keeper | None:
     """Return the most recently started unmanaged etcd container that mounts this data, as a supervisor, or ``None``."""
     path = os.path.realpath(data_dir)
     for engine in (Engine(name, run) for name in ENGINES):
@@ -186,7 +189,9 @@ def _container_with(data_dir: str, run: RunCommand) -> Keeper | None:
             and any(is_below(path, os.path.realpath(mount["Source"])) for mount in container["Mounts"])
         ]
         if containers:
-            return _keeper(engine, max(containers, key=lambda container: str(container["State"]["StartedAt"])))
+            return _container_supervisor(
+                engine, max(containers, key=lambda container: str(container["State"]["StartedAt"]))
+            )
     return None
 
 
@@ -197,7 +202,7 @@ def _runs_etcd(container: t.Mapping[str, t.Any]) -> bool:
     return not is_tool and any(map(_ETCD.search, (program, image)))
 
 
-def _unit_of_client(engine: str, container: t.Mapping[str, t.Any]) -> str:
+def _find_client_unit(engine: str, container: t.Mapping[str, t.Any]) -> str:
     """Return the systemd unit whose engine client waits for a container, or an empty string.
 
     The client's command line may not name the container, so the image and the command are compared, too.
@@ -208,5 +213,5 @@ def _unit_of_client(engine: str, container: t.Mapping[str, t.Any]) -> str:
         if words and os.path.basename(words[0]) == engine:
             command = words[words.index(config["Image"]) + 1 :] if config["Image"] in words else None
             if any(name in (word, word.partition("=")[2]) for word in words) or command in ([], config.get("Cmd")):
-                return _process.unit_of(pid)
+                return _process.systemd_unit(pid)
     return ""

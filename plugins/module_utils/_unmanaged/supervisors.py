@@ -29,7 +29,7 @@ KUBELET_DELAY_SECONDS = 25.0
 _POLL_SECONDS = 0.1
 
 
-class KeeperDriver(t.Protocol):
+class SupervisorDriver(t.Protocol):
     """The operations that differ between kinds of supervisors. All methods raise ``ServiceError`` on failure."""
 
     def retire(self) -> list[str]:
@@ -50,13 +50,13 @@ class StaticPodDriver:
 
     def retire(self) -> list[str]:
         _static_pods.remove_manifest(self.keeper.name)
-        return [f"the manifest of the static pod is kept in {_static_pods.moved_manifest(self.keeper.name)}"]
+        return [f"the manifest of the static pod is kept in {_static_pods.moved_manifest_path(self.keeper.name)}"]
 
     def restore(self) -> None:
         _static_pods.restore(self.keeper.name)
 
     def reaction_seconds(self) -> float:
-        return KUBELET_DELAY_SECONDS if _static_pods.is_back(self.keeper) else 0.0
+        return KUBELET_DELAY_SECONDS if _static_pods.has_active_manifest(self.keeper) else 0.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,12 +72,12 @@ class ContainerDriver:
         if not self.engine.described(name):  # the container's unit may have removed the container
             return []
         if restart_policy:
-            self.engine.set_restarts(name, "no")
+            self.engine.set_restart_policy(name, "no")
         try:
             self.engine.stop_container(name)
         except ServiceError:
             with contextlib.suppress(ServiceError):
-                self.engine.set_restarts(name, restart_policy or "no")
+                self.engine.set_restart_policy(name, restart_policy or "no")
             raise
         return []
 
@@ -86,7 +86,7 @@ class ContainerDriver:
             self.service.restart()
             return
         if self.keeper.restarts:
-            self.engine.set_restarts(self.keeper.name, self.keeper.restarts)
+            self.engine.set_restart_policy(self.keeper.name, self.keeper.restarts)
         self.engine.start_container(self.keeper.name)
 
     def reaction_seconds(self) -> float:
@@ -139,7 +139,7 @@ class Keepers:
         """
         self._driver(keeper).restore()
 
-    def _driver(self, keeper: Keeper) -> KeeperDriver:
+    def _driver(self, keeper: Keeper) -> SupervisorDriver:
         if keeper.kind == _static_pods.KUBELET:
             return StaticPodDriver(keeper)
         return ContainerDriver(keeper, Engine(keeper.kind, self._run), self._service)

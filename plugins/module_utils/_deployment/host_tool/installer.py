@@ -23,7 +23,7 @@ import zlib
 
 from ..._machine.files import list_directory, remove_file, write_whole
 from ..._machine.locks import directory_lock
-from ..._machine.service_user import make_public
+from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory
 
 VERSION = 1
@@ -105,7 +105,7 @@ class HostTool:
         :raises OSError: the tool cannot be written.
         """
         reclaim_directory(self.directory, service_user)
-        make_public(self.directory)
+        make_public_directory(self.directory)
         reclaim_directory(self.directory, service_user)  # another user may have created it first
         with directory_lock(self.directory):  # a run for another instance may be installing a newer version
             for name in list_directory(self.directory):

@@ -49,7 +49,7 @@ __import__("os").execv("/bin/sh", ["sh", *__import__("sys").argv])
 _INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
 
 
-class AwayCommand:
+class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:

@@ -23,7 +23,7 @@ from ..._machine.files import existing_directory, held, sync
 
 # --- Directories that appear complete or not at all, even if a run is killed ---
 
-FOR_ALL = 0o755
+EXECUTABLE_MODE = 0o755
 
 
 def lock_path(dest: str) -> str:
@@ -88,7 +88,7 @@ def publish(staged: str, dest: str, previous: str) -> None:
 # --- The disk space that an installation needs ---
 
 _MB = 10**6
-_FULL = re.compile(r"no space left on device|disk quota exceeded", re.IGNORECASE)
+_DISK_FULL = re.compile(r"no space left on device|disk quota exceeded", re.IGNORECASE)
 
 
 class DiskSpace(t.NamedTuple):
@@ -110,15 +110,15 @@ def disk_space(path: str, *, needed: int) -> DiskSpace:
 
 def is_full(problem: str) -> bool:
     """Return whether an error message reports a full file system or an exceeded quota."""
-    return _FULL.search(problem) is not None
+    return _DISK_FULL.search(problem) is not None
 
 
 # --- Unpack, pack and verify the archives of releases ---
 
 SHA256 = re.compile(r"[0-9a-f]{64}\Z")
-_PROGRAM_LIMIT = 1 << 29
-_CHUNK = 1 << 20
-_UNPACK_FAULTS = (tarfile.TarError, EOFError, zlib.error, OSError, ValueError)
+_MAX_BINARY_BYTES = 1 << 29
+_CHUNK_BYTES = 1 << 20
+_UNPACK_ERRORS = (tarfile.TarError, EOFError, zlib.error, OSError, ValueError)
 
 
 def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[str, str]:
@@ -138,17 +138,17 @@ def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[st
                 name = members.get(member.name[2:] if member.name.startswith("./") else member.name)
                 if name is None:
                     continue
-                if not member.isreg() or name in programs or not 0 < member.size <= _PROGRAM_LIMIT:
+                if not member.isreg() or name in programs or not 0 < member.size <= _MAX_BINARY_BYTES:
                     raise ReleaseError(
                         f"{label} is not a release: its {name} is not a regular file, or its size is not plausible"
                     )
                 path = os.path.join(into, name)
                 with t.cast("t.IO[bytes]", tar.extractfile(member)) as source, open(path, "xb") as out:
-                    shutil.copyfileobj(source, out, _CHUNK)
+                    shutil.copyfileobj(source, out, _CHUNK_BYTES)
                 if os.path.getsize(path) != member.size:
                     raise ReleaseError(f"{label} is corrupt: its {name} is truncated")
                 programs[name] = path
-    except _UNPACK_FAULTS as error:
+    except _UNPACK_ERRORS as error:
         raise ReleaseError(f"{label} cannot be unpacked: {error}") from error
     missing = [name for name in names if name not in programs]
     if missing:
@@ -167,7 +167,7 @@ def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
         for name in sorted(files):
             member = tarfile.TarInfo(f"{top}/{name}")
             member.size = os.path.getsize(files[name])
-            member.mode = FOR_ALL
+            member.mode = EXECUTABLE_MODE
             member.uname = member.gname = "root"
             with open(files[name], "rb") as file:
                 tar.addfile(member, file)
@@ -178,15 +178,15 @@ def verify(archive: str, checksum: str) -> None:
 
     :raises ReleaseError: the checksum does not match.
     """
-    got = sha256_of(archive)
+    got = file_sha256(archive)
     if got != checksum:
         raise ReleaseError(f"{os.path.basename(archive)} has the sha256 {got}, expected {checksum}")
 
 
-def sha256_of(path: str) -> str:
+def file_sha256(path: str) -> str:
     """Return the hexadecimal SHA-256 checksum of a file."""
     digest = hashlib.sha256()
     with open(path, "rb") as file:
-        for data in iter(functools.partial(file.read, _CHUNK), b""):
+        for data in iter(functools.partial(file.read, _CHUNK_BYTES), b""):
             digest.update(data)
     return digest.hexdigest()

@@ -25,10 +25,10 @@ from ..._core.errors import ReleaseError
 from ..._machine.waiting import within
 from ..._module_support.argspec import check_timeout
 
-_CHUNK = 1 << 16
+_CHUNK_BYTES = 1 << 16
 _MAX_REDIRECTS = 10
 _REDIRECT_CODES = (301, 302, 303, 307, 308)
-_FAULTS = (OSError, ValueError, http.client.HTTPException, UrlsError)
+_FETCH_ERRORS = (OSError, ValueError, http.client.HTTPException, UrlsError)
 
 
 class UrlFetcher:
@@ -70,7 +70,7 @@ class UrlFetcher:
         """
         try:
             answer, _length = self._open(url, headers)
-        except _FAULTS as error:
+        except _FETCH_ERRORS as error:
             raise self._failed(error) from error
         answer.close()
 
@@ -82,12 +82,12 @@ class UrlFetcher:
             with answer:
                 # read1 returns the data that has arrived, whereas read would wait for a full chunk and exceed the
                 # timeout.
-                for data in iter(lambda: answer.read1(_CHUNK), b""):
+                for data in iter(lambda: answer.read1(_CHUNK_BYTES), b""):
                     got += len(data)
                     if got > limit:
                         raise ReleaseError(f"is larger than the limit of {limit >> 20 or 1} MiB")
                     write(data)
-        except _FAULTS as error:
+        except _FETCH_ERRORS as error:
             raise self._failed(error) from error
         if length is not None and got < length:
             raise ReleaseError(f"ended after {got} of {length} bytes")

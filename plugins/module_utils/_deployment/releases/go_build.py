@@ -27,7 +27,7 @@ from ..._core.address import shown
 from ..._core.errors import ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
-from .archive import FOR_ALL
+from .archive import EXECUTABLE_MODE
 from .desired import GO, arch_of
 
 if t.TYPE_CHECKING:
@@ -48,13 +48,13 @@ TOOLCHAIN_HASHES = {
 
 _UPSTREAM_PROXY = "https://proxy.golang.org"
 # The first Go version that downloads a newer toolchain by itself if a module requires that.
-_SWITCHES = Version(1, 21, 0)
+_FIRST_SELF_UPGRADING_GO = Version(1, 21, 0)
 _GO_LINE = re.compile(r"^go (\d+)\.(\d+)(?:\.(\d+))?", re.MULTILINE)
 _GO_VERSION = re.compile(r"\bgo(\d+)\.(\d+)(?:\.(\d+))?")
-_USUAL_PLACES = ("/usr/local/go/bin/go", "/usr/lib/go/bin/go")
-_GO_MOD_LIMIT = 1 << 20
-_TOOLCHAIN_LIMIT = 1 << 28
-_CHUNK = 1 << 20
+_USUAL_GO_PATHS = ("/usr/local/go/bin/go", "/usr/lib/go/bin/go")
+_MAX_GO_MOD_BYTES = 1 << 20
+_MAX_TOOLCHAIN_BYTES = 1 << 28
+_CHUNK_BYTES = 1 << 20
 
 
 class _Go(t.NamedTuple):
@@ -136,13 +136,13 @@ class GoBuilder:
         """Return the newest Go that is installed on this machine, or ``None``."""
         toolchains: list[_Go] = []
         on_path = shutil.which("go", path=self.environ.get("PATH", os.defpath))
-        for path in dict.fromkeys(filter(None, (on_path, *_USUAL_PLACES))):
+        for path in dict.fromkeys(filter(None, (on_path, *_USUAL_GO_PATHS))):
             if not os.access(path, os.X_OK):
                 continue
             rc, out, _err = self._execute([path, "version"], cwd=workdir, environ={"GOTOOLCHAIN": "local"})
             version = _GO_VERSION.search(out)
             if rc == 0 and version is not None:
-                toolchains.append(_Go(path, _version_in(version)))
+                toolchains.append(_Go(path, _parse_go_version(version)))
         return max(toolchains, key=operator.attrgetter("version"), default=None)
 
     def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
@@ -177,14 +177,14 @@ class GoBuilder:
         for number, proxy in enumerate(proxies):
             try:
                 url = f"{proxy}/{PACKAGES['etcd']}/@v/v{version}.mod"
-                text = self.fetcher.read(url, limit=_GO_MOD_LIMIT).decode("utf-8", "replace")
+                text = self.fetcher.read(url, limit=_MAX_GO_MOD_BYTES).decode("utf-8", "replace")
             except ReleaseError as error:
                 reasons.append(f"{shown(proxy)} {error.message}")
                 continue
             line = _GO_LINE.search(text)
             if line is not None:
                 # Before 1.21, the go line was not a requirement.
-                return proxies[number:], max(_version_in(line), _SWITCHES)
+                return proxies[number:], max(_parse_go_version(line), _FIRST_SELF_UPGRADING_GO)
             reasons.append(f"{shown(proxy)} did not return a go.mod")
         raise ReleaseError(f"no module proxy provides etcd {version}: {', '.join(reasons)}")
 
@@ -196,7 +196,7 @@ class GoBuilder:
         """
         if installed is not None and installed.version >= needs:
             return installed
-        switches = installed is not None and installed.version >= _SWITCHES
+        switches = installed is not None and installed.version >= _FIRST_SELF_UPGRADING_GO
         if installed is not None and switches and (needs > TOOLCHAIN or arch_of(self.machine) not in TOOLCHAIN_HASHES):
             return installed
         if arch_of(self.machine) not in TOOLCHAIN_HASHES:
@@ -225,7 +225,7 @@ class GoBuilder:
         reasons: list[str] = []
         for proxy in proxies:
             try:
-                self.fetcher.save(f"{proxy}/golang.org/toolchain/@v/{name}.zip", archive, limit=_TOOLCHAIN_LIMIT)
+                self.fetcher.save(f"{proxy}/golang.org/toolchain/@v/{name}.zip", archive, limit=_MAX_TOOLCHAIN_BYTES)
                 path = self._unpack_toolchain(archive, root, name)
             except ReleaseError as error:
                 reasons.append(f"{shown(proxy)} {error.message}")
@@ -263,7 +263,7 @@ def unpack_module(archive: str, root: str, prefix: str) -> str:
                 os.makedirs(os.path.dirname(path), exist_ok=True)
                 digest = hashlib.sha256()
                 with zipped.open(entry) as source, open(path, "xb") as out:
-                    for data in iter(functools.partial(source.read, _CHUNK), b""):
+                    for data in iter(functools.partial(source.read, _CHUNK_BYTES), b""):
                         digest.update(data)
                         out.write(data)
                 lines.append((entry.filename, digest.hexdigest()))
@@ -281,7 +281,7 @@ def _make_usable(root: str) -> None:
         for name in files:
             path = os.path.join(folder, name)
             if runs:
-                os.chmod(path, FOR_ALL)
+                os.chmod(path, EXECUTABLE_MODE)
             elif name == "_go.mod":
                 shutil.copyfile(path, os.path.join(folder, "go.mod"))
 
@@ -294,7 +294,7 @@ def _cache_toolchain(archive: str, cached: str) -> None:
         os.replace(f"{cached}.new", cached)
 
 
-def _version_in(match: t.Match[str]) -> Version:
+def _parse_go_version(match: t.Match[str]) -> Version:
     """Convert a regular expression match of a Go version to a ``Version``. A missing patch number becomes 0."""
     return Version(*map(int, match.groups(default="0")))
 

@@ -30,12 +30,12 @@ if t.TYPE_CHECKING:
 # --- Checking whether a registry has an image, without pulling it ---
 
 _MANIFESTS = ("vnd.oci.image.index.v1", "vnd.oci.image.manifest.v1", "vnd.docker.distribution.manifest.list.v2")
-_ACCEPTS = ", ".join(f"application/{kind}+json" for kind in (*_MANIFESTS, "vnd.docker.distribution.manifest.v2"))
+_ACCEPT_HEADER = ", ".join(f"application/{kind}+json" for kind in (*_MANIFESTS, "vnd.docker.distribution.manifest.v2"))
 _HOSTS = {"docker.io": "registry-1.docker.io"}
-_TOKEN_LIMIT = 1 << 20
+_MAX_TOKEN_BYTES = 1 << 20
 
 
-def lacks(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool:
+def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> bool:
     """Return whether the image registry reports that it does not have the image.
 
     Return false if the answer is unknown, because the registry needs a login or cannot be reached. The registry is
@@ -47,7 +47,7 @@ def lacks(image: ImageName, fetcher: UrlFetcher, *, insecure: bool = False) -> b
     path = image.repository.partition("/")[2]
     scheme, host = "http" if insecure else "https", _HOSTS.get(image.registry, image.registry)
     url = f"{scheme}://{host}/v2/{path}/manifests/{image.digest or image.tag}"
-    headers = {"Accept": _ACCEPTS}
+    headers = {"Accept": _ACCEPT_HEADER}
     try:
         fetcher.find(url, headers=headers)
     except ReleaseError as error:
@@ -67,15 +67,15 @@ def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
     """Request the token that registries require even for public images, following a ``WWW-Authenticate`` header."""
     options = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
     query = urllib.parse.urlencode({key: options[key] for key in ("service", "scope") if key in options})
-    answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_TOKEN_LIMIT))
+    answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_MAX_TOKEN_BYTES))
     return str(answer.get("token") or answer["access_token"])
 
 
 # --- Installing an image ---
 
-_CERTIFICATES = {"docker": "/etc/docker/certs.d", "podman": "/etc/containers/certs.d"}
+_CERTIFICATE_DIRECTORIES = {"docker": "/etc/docker/certs.d", "podman": "/etc/containers/certs.d"}
 _CA_FILE = "quorum-etcd.crt"
-_SPACE = 150 * 10**6  # for the layers of an image, both compressed and unpacked
+_IMAGE_SPACE_BYTES = 150 * 10**6  # for the layers of an image, both compressed and unpacked
 
 
 @dataclasses.dataclass(frozen=True)
@@ -116,7 +116,7 @@ class InstallResult:
     attempts: tuple[Attempt, ...] = ()
 
 
-class _Failed(Exception):
+class _SourceFailed(Exception):
     """The failure of one source. The message completes a sentence that begins with the name of the source."""
 
 
@@ -186,15 +186,15 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
         try:
             _verify(before, desired, engine)
             return InstallResult(changed=False, before=before, after=before)
-        except _Failed as failure:
+        except _SourceFailed as failure:
             attempts.append(Attempt("the existing image", ok=False, reason=str(failure)))
     for source in desired.sources:
         if isinstance(source, str) and is_on_controller(source):
             raise OnController(source)
         shown = f"file://{source}" if isinstance(source, str) else str(source)
         try:
-            image = _find(source, desired, fetcher) if check_mode else _install(source, desired, engine)
-        except _Failed as failure:
+            image = _check_source(source, desired, fetcher) if check_mode else _install(source, desired, engine)
+        except _SourceFailed as failure:
             attempts.append(Attempt(shown, ok=False, reason=str(failure)))
             continue
         attempts.append(Attempt(shown, ok=True, reason=""))
@@ -203,7 +203,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
     message = f"No source provided the image {desired.name}: {reasons}."
     remedy = "Fix one of these sources, or set another source in etcd_image_sources."
     if is_full(reasons):
-        message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_SPACE)}. {message}"
+        message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"
         remedy = f"Free disk space, for example with `{engine.name} image prune`."
     raise ReleaseError(message, remedy=remedy, attempts=[attempt._asdict() for attempt in attempts])
 
@@ -215,7 +215,7 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
     image = _load(source, desired, engine) if isinstance(source, str) else _pull(source, desired, engine)
     try:
         _verify(image, desired, engine)
-    except _Failed:
+    except _SourceFailed:
         if not before and engine.image_id(name):  # the rejected image arrived under the desired name
             engine.call("image", "rm", desired.name.tagged)
         raise
@@ -223,22 +223,24 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
     return image
 
 
-def _find(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
-    """Raise ``_Failed`` if a source certainly lacks the image.
+def _check_source(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
+    """Raise ``_SourceFailed`` if a source certainly lacks the image.
 
     Otherwise return an empty string, as the ID is unknown.
     """
     if isinstance(source, str):
         if not os.path.isfile(source):
-            raise _Failed("does not exist")
-    elif lacks(
-        _pinned(source, desired), fetcher, insecure=desired.registries.get(source.registry, RegistrySettings()).insecure
+            raise _SourceFailed("does not exist")
+    elif registry_lacks_image(
+        _with_desired_digest(source, desired),
+        fetcher,
+        insecure=desired.registries.get(source.registry, RegistrySettings()).insecure,
     ):
-        raise _Failed("does not exist in its registry")
+        raise _SourceFailed("does not exist in its registry")
     return ""
 
 
-def _pinned(source: ImageName, desired: DesiredImage) -> ImageName:
+def _with_desired_digest(source: ImageName, desired: DesiredImage) -> ImageName:
     """Return the source's image name with the digest of the desired image, unless the source has its own digest."""
     return source if source.digest else source._replace(digest=desired.name.digest)
 
@@ -246,74 +248,74 @@ def _pinned(source: ImageName, desired: DesiredImage) -> ImageName:
 def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[int, str, str]:
     """Call the engine with the timeout for one source.
 
-    A timeout raises ``_Failed``, so that the next source is tried.
+    A timeout raises ``_SourceFailed``, so that the next source is tried.
     """
     try:
         return engine.call(*words, timeout=desired.timeout)
     except ServiceError as error:
-        raise _Failed(f"timed out after {desired.timeout:g} s") from error
+        raise _SourceFailed(f"timed out after {desired.timeout:g} s") from error
 
 
 def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
     """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image."""
     if not os.path.isfile(path):
-        raise _Failed("does not exist")
+        raise _SourceFailed("does not exist")
     code, out, problem = _call_engine(desired, engine, "load", f"--input={path}")
     if code:
-        raise _Failed(f"cannot be loaded ({_reason_in(problem or out)})")
+        raise _SourceFailed(f"cannot be loaded ({_extract_reason(problem or out)})")
     loaded = re.findall(r"^Loaded image(?:\(s\)| ID)?: *(\S+)\s*$", out, re.MULTILINE)
     images = [engine.image_id(name.rstrip(",")) for name in loaded]
     if len(images) != 1 or not images[0]:
-        raise _Failed(f"contains {len(images)} images instead of one")
+        raise _SourceFailed(f"contains {len(images)} images instead of one")
     return images[0]
 
 
 def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
     """Install the registry's CA certificate if one is configured, pull the image, and return the image ID."""
-    source = _pinned(source, desired)
+    source = _with_desired_digest(source, desired)
     registry = desired.registries.get(source.registry, RegistrySettings())
     if registry.ca:
-        trust(source.registry, registry.ca, _CERTIFICATES[engine.name])
+        install_registry_ca(source.registry, registry.ca, _CERTIFICATE_DIRECTORIES[engine.name])
     options = ["--tls-verify=false"] if registry.insecure and engine.name == "podman" else []
     code, out, problem = _call_engine(desired, engine, "pull", "--quiet", *options, source.pullable)
     if code:
-        raise _Failed(_pull_failure(problem or out, source, registry, engine))
+        raise _SourceFailed(_pull_failure(problem or out, source, registry, engine))
     image = engine.fetched(source)
     if not image:
-        raise _Failed(f"was pulled, but {engine.name} does not have it")
+        raise _SourceFailed(f"was pulled, but {engine.name} does not have it")
     return image
 
 
 def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, engine: Engine) -> str:
     """Return the reason for a failed pull, with advice if Docker rejects a registry that has no TLS."""
-    text = _reason_in(problem)
+    text = _extract_reason(problem)
     if engine.name == "docker" and "server gave HTTP response to HTTPS client" in problem:
         how = f'"insecure-registries": ["{source.registry}"] in /etc/docker/daemon.json, then systemctl reload docker'
         text = f"has no TLS, which must be allowed in Docker's configuration: {how}"
-        return text if registry.insecure else f"{text} ({_reason_in(problem)})"
+        return text if registry.insecure else f"{text} ({_extract_reason(problem)})"
     return f"cannot be pulled ({text})"
 
 
 def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
-    """Raise ``_Failed`` unless the image has the desired digest and etcd version, where these are specified."""
+    """Raise ``_SourceFailed`` unless the image has the desired digest and etcd version, where these are specified."""
     if desired.name.digest and desired.name.digest not in engine.digests(image):
-        raise _Failed(f"does not have the digest {desired.name.digest}")
+        raise _SourceFailed(f"does not have the digest {desired.name.digest}")
     if not desired.version:
         return
     version, problem = engine.version(image)
     if not version:
-        raise _Failed(f"has no etcd in its PATH that runs on this machine ({_reason_in(problem)})")
+        raise _SourceFailed(f"has no etcd in its PATH that runs on this machine ({_extract_reason(problem)})")
     if version != desired.version:
-        raise _Failed(f"contains etcd {version}, not {desired.version}")
+        raise _SourceFailed(f"contains etcd {version}, not {desired.version}")
 
 
 def _tag(image: str, name: ImageName, engine: Engine) -> None:
     code, out, problem = engine.call("tag", image, name.tagged)
     if code:
-        raise _Failed(f"cannot be tagged as {name.tagged} ({_reason_in(problem or out)})")
+        raise _SourceFailed(f"cannot be tagged as {name.tagged} ({_extract_reason(problem or out)})")
 
 
-def trust(registry: str, ca: str, directory: str) -> None:
+def install_registry_ca(registry: str, ca: str, directory: str) -> None:
     """Install the CA certificate of an image registry in an engine's certificate ``directory``.
 
     The engine reads that directory for each pull. ``ca`` is PEM content or the path of a file.
@@ -338,7 +340,7 @@ def trust(registry: str, ca: str, directory: str) -> None:
             write_whole(path, text, 0o644)
 
 
-def _reason_in(text: str) -> str:
+def _extract_reason(text: str) -> str:
     """Return the line of an engine's output about a full disk, or else the last line, without its error prefix."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     last = next(filter(is_full, lines), lines[-1] if lines else "no reason given")

@@ -21,17 +21,17 @@ from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand, size_text
 from ..._core.version import Version
 from ..._machine.files import held, read_bytes, write_whole
-from ..._machine.service_user import make_public
+from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
 from .archive import (
     disk_space,
+    file_sha256,
     is_full,
     lock_path,
     publish,
     remove_all,
     remove_stale,
     scratch_directory,
-    sha256_of,
     stale_directories,
 )
 from .desired import GO, Attempt, DesiredRelease, programs
@@ -42,8 +42,8 @@ if t.TYPE_CHECKING:
 
 MANIFEST = "release.json"
 # Disk space for an archive and its unpacked binaries, and for a build with its toolchain, modules and cache.
-_SPACE_TO_UNPACK = 90 * 10**6
-_SPACE_TO_BUILD = 2 * 10**9
+_UNPACK_SPACE_BYTES = 90 * 10**6
+_BUILD_SPACE_BYTES = 2 * 10**9
 _READ_AND_RUN = 0o555
 
 
@@ -93,7 +93,7 @@ def present(dest: str) -> Release | None:
             path = os.path.join(dest, os.path.basename(name))
             status = os.lstat(path)
             usable = stat.S_ISREG(status.st_mode) and status.st_mode & _READ_AND_RUN == _READ_AND_RUN
-            if not usable or sha256_of(path) != checksum:
+            if not usable or file_sha256(path) != checksum:
                 return None
     except (OSError, ValueError, TypeError, AttributeError):
         return None
@@ -125,7 +125,7 @@ def ensure(
         return InstallResult(changed=False, before=before, after=before)
     _refuse_other_files(desired.dest)
     parent = os.path.dirname(desired.dest)
-    needed = _SPACE_TO_BUILD if set(desired.sources) == {GO} else _SPACE_TO_UNPACK
+    needed = _BUILD_SPACE_BYTES if set(desired.sources) == {GO} else _UNPACK_SPACE_BYTES
     search = SourceSearch(desired, fetcher=fetcher, run=run, builder=builder)
     if check_mode:
         space = disk_space(parent, needed=needed)
@@ -143,7 +143,7 @@ def ensure(
             with scratch_directory(desired.dest) as scratch:
                 return _install(search.stage(scratch), desired, before, os.path.join(scratch, "previous"))
     except (ReleaseError, OSError) as error:
-        failure = error if isinstance(error, ReleaseError) else _not_written(error, desired, parent)
+        failure = error if isinstance(error, ReleaseError) else _write_error(error, desired, parent)
         if is_full(failure.message):
             raise ReleaseError(
                 f"A disk is full: {disk_space(parent, needed=needed)}. {failure.message}",
@@ -162,7 +162,7 @@ def _make_trusted_parent(dest: str, service_user: str) -> None:
             reclaim_directory(os.path.dirname(dest), service_user)
 
     protect()
-    make_public(os.path.dirname(dest))
+    make_public_directory(os.path.dirname(dest))
     protect()  # another user may have created the directory first
 
 
@@ -186,7 +186,7 @@ def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | N
     return InstallResult(True, before, after, staged.attempts, staged.warnings)
 
 
-def _not_written(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
+def _write_error(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
     """Build the error for an ``OSError`` during the installation."""
     return ReleaseError(
         f"etcd {desired.version} cannot be installed in {desired.dest}: {error.strerror or error} "

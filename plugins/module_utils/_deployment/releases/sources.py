@@ -20,16 +20,16 @@ from ..._core.errors import ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
 from ..._machine.files import move_whole, read_text, write_whole
-from ..._machine.service_user import make_public
-from .archive import FOR_ALL, SHA256, pack, sha256_of, unpack, verify
+from ..._machine.service_user import make_public_directory
+from .archive import EXECUTABLE_MODE, SHA256, file_sha256, pack, unpack, verify
 from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, is_on_controller, programs, top_of
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
 
 NOT_CACHED = "does not contain"  # the start of the reason for a cache miss
-_ARCHIVE_LIMIT = 1 << 29
-_SUMS_LIMIT = 1 << 20
+_MAX_ARCHIVE_BYTES = 1 << 29
+_MAX_SUMS_BYTES = 1 << 20
 
 
 # A builder compiles the binaries of a version for an architecture in a directory, and returns their paths by name, or
@@ -64,7 +64,7 @@ class _Fetched:
 
 
 # Fetches a release from a source into an empty directory. Given "", it only checks whether the source has the release.
-_Get = t.Callable[[str], _Fetched]
+_FetchFunction = t.Callable[[str], _Fetched]
 _Result = t.TypeVar("_Result")
 
 
@@ -86,16 +86,16 @@ class SourceSearch:
         :raises ReleaseError: all sources failed.
         """
 
-        def fetch(get: _Get) -> tuple[str, dict[str, str], str]:
+        def fetch(get: _FetchFunction) -> tuple[str, dict[str, str], str]:
             workdir = tempfile.mkdtemp(dir=scratch)
             try:
                 fetched = get(workdir)
-                return (*self._move_programs(fetched, f"{workdir}-release"), fetched.checksum)
+                return (*self._move_binaries(fetched, f"{workdir}-release"), fetched.checksum)
             except ReleaseError:
                 shutil.rmtree(workdir, ignore_errors=True)
                 raise
 
-        (path, files, checksum), attempts = self._first(fetch)
+        (path, files, checksum), attempts = self._try_sources(fetch)
         return StagedRelease(path, files, checksum, attempts, tuple(self._warnings))
 
     def find(self) -> tuple[Attempt, ...]:
@@ -105,14 +105,14 @@ class SourceSearch:
 
         :raises ReleaseError: no source has the release.
         """
-        return self._first(lambda get: get(""))[1]
+        return self._try_sources(lambda get: get(""))[1]
 
     @property
     def warnings(self) -> tuple[str, ...]:
         """The warnings about the source that was last found or fetched."""
         return tuple(self._warnings)
 
-    def _first(self, use: t.Callable[[_Get], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
+    def _try_sources(self, use: t.Callable[[_FetchFunction], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
         """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts."""
         attempts: list[Attempt] = []
         for source, get in self._sources():
@@ -130,7 +130,7 @@ class SourceSearch:
             attempts=[attempt._asdict() for attempt in attempts],
         )
 
-    def _sources(self) -> t.Iterator[tuple[str, _Get]]:
+    def _sources(self) -> t.Iterator[tuple[str, _FetchFunction]]:
         """Yield the display name and the fetch function of each source, starting with the cache."""
         if self._desired.cache:
             yield self._desired.cache, self._from_cache
@@ -178,13 +178,13 @@ class SourceSearch:
         except ReleaseError as error:
             if error.details.get("missing"):
                 # If the archive is missing too, report that instead of the missing checksum.
-                self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+                self._fetch_with_name(name, lambda: self._fetcher.find(f"{folder}/{name}"))
             raise
         if not workdir:
-            self._naming_file(name, lambda: self._fetcher.find(f"{folder}/{name}"))
+            self._fetch_with_name(name, lambda: self._fetcher.find(f"{folder}/{name}"))
             self._warn_if_not_pinned(source)
             return _Fetched()
-        self._naming_file(name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_ARCHIVE_LIMIT))
+        self._fetch_with_name(name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES))
         verify(archive, checksum)
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
@@ -192,7 +192,7 @@ class SourceSearch:
         return _Fetched(unpacked, checksum)
 
     @staticmethod
-    def _naming_file(name: str, fetch: t.Callable[[], None]) -> None:
+    def _fetch_with_name(name: str, fetch: t.Callable[[], None]) -> None:
         """Call ``fetch``, and prefix the message of a ``ReleaseError`` with the file's ``name``."""
         try:
             fetch()
@@ -206,7 +206,7 @@ class SourceSearch:
             return _Fetched(built)
         archive = os.path.join(workdir, f"{self._top}.tar.gz")
         pack(built, archive, self._top)
-        checksum = sha256_of(archive)
+        checksum = file_sha256(archive)
         self._cache_archive(archive, checksum, os.path.join(self._desired.cache, GO))
         return _Fetched(built, checksum)
 
@@ -238,7 +238,7 @@ class SourceSearch:
         name = f"{self._top}.tar.gz"
         unknown = f"the checksum of {name} is unknown: it is neither pinned nor set, and"
         try:
-            text = self._fetcher.read(sums, limit=_SUMS_LIMIT).decode("utf-8", "replace")
+            text = self._fetcher.read(sums, limit=_MAX_SUMS_BYTES).decode("utf-8", "replace")
         except ReleaseError as error:
             if error.details.get("missing"):
                 raise ReleaseError(f"{unknown} the source has no {SUMS}", missing=True) from error
@@ -249,7 +249,7 @@ class SourceSearch:
                 return words[0].lower()
         raise ReleaseError(f"{unknown} the source's {SUMS} does not contain it")
 
-    def _move_programs(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
+    def _move_binaries(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
         """Move the binaries to the new directory ``staged``.
 
         Return that directory and their SHA-256 checksums by name.
@@ -261,11 +261,11 @@ class SourceSearch:
         for name in self._names:
             path = os.path.join(staged, name)
             os.replace(fetched.programs[name], path)
-            os.chmod(path, FOR_ALL)
-            files[name] = sha256_of(path)
+            os.chmod(path, EXECUTABLE_MODE)
+            files[name] = file_sha256(path)
             if self._desired.runs_here:
                 self._check_version(name, path)
-        os.chmod(staged, FOR_ALL)
+        os.chmod(staged, EXECUTABLE_MODE)
         return staged, files
 
     def _check_version(self, name: str, path: str) -> None:
@@ -289,7 +289,7 @@ class SourceSearch:
         folder = os.path.join(directory, f"v{self._desired.version}")
         name = f"{self._top}.tar.gz"
         try:
-            make_public(folder)
+            make_public_directory(folder)
             with tempfile.TemporaryDirectory(prefix=".keep.", dir=folder) as temporary:
                 copy = os.path.join(temporary, name)
                 shutil.copyfile(archive, copy)

@@ -24,7 +24,7 @@ from .probe import build_context, survey
 
 _READ_ATTEMPTS = 3
 _READ_PAUSE_SECONDS = 0.1
-_UNREADABLE = (DataError, IndexError, OSError, ValueError, struct.error)
+_READ_ERRORS = (DataError, IndexError, OSError, ValueError, struct.error)
 
 
 def check(
@@ -51,7 +51,7 @@ def check(
             return observed
         member, peers = _read_membership(data_dir, wal_dir, observed)
         context = build_context(peer_connection(environment, on_host))
-    except (QuorumError, *_UNREADABLE) as error:
+    except (QuorumError, *_READ_ERRORS) as error:
         reason = error.message if isinstance(error, QuorumError) else str(error)
         return dataclasses.replace(observed, problems=(f"the other members cannot be checked: {reason.rstrip('.')}",))
     answers = survey(member, peers, context, seconds)
@@ -92,6 +92,6 @@ def _read_members(data_dir: str) -> dict[str, dict[str, t.Any]]:
     for _attempt in range(_READ_ATTEMPTS - 1):
         try:
             return members_in(data_dir)
-        except _UNREADABLE:
+        except _READ_ERRORS:
             time.sleep(_READ_PAUSE_SECONDS)
     return members_in(data_dir)

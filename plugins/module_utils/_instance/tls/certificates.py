@@ -23,7 +23,7 @@ from ..._machine.trust import find_untrusted
 
 # --- Whether the user of a server can read a file ---
 
-_ACL = "system.posix_acl_access"
+_ACL_ATTRIBUTE = "system.posix_acl_access"
 _SEARCH, _READ = 0o1, 0o4
 
 
@@ -47,7 +47,7 @@ NOBODY = Reader(-1, frozenset())
 """A placeholder for a user that does not exist yet, and so owns no file and is in no file's group."""
 
 
-def obstacle(path: str, reader: Reader) -> str:
+def find_read_obstacle(path: str, reader: Reader) -> str:
     """Return the file or directory that prevents a user from reading ``path``, described with its mode and owner.
 
     Return an empty string if there is no obstacle, if the user is root, or if the path cannot be examined. A component
@@ -56,7 +56,7 @@ def obstacle(path: str, reader: Reader) -> str:
     if reader.uid == 0:
         return ""
     resolved = os.path.realpath(path)
-    for part in dict.fromkeys([*_above(path), *_above(resolved), resolved]):
+    for part in dict.fromkeys([*_ancestors(path), *_ancestors(resolved), resolved]):
         try:
             status = os.stat(part)
         except OSError:
@@ -68,10 +68,10 @@ def obstacle(path: str, reader: Reader) -> str:
     return ""
 
 
-def _above(path: str) -> list[str]:
+def _ancestors(path: str) -> list[str]:
     """Return the ancestor directories of a path, outermost first."""
     directory = os.path.dirname(path)
-    return [] if directory == path else [*_above(directory), directory]
+    return [] if directory == path else [*_ancestors(directory), directory]
 
 
 def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
@@ -85,24 +85,24 @@ def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
 
 def _has_acl(path: str) -> bool:
     try:
-        return _ACL in os.listxattr(path)
+        return _ACL_ATTRIBUTE in os.listxattr(path)
     except OSError:
         return False
 
 
 # --- The certificates that an instance uses ---
 
-_PAIRS = {"CERT_FILE": "KEY_FILE", "CLIENT_CERT_FILE": "CLIENT_KEY_FILE"}
+_KEY_SETTING_BY_CERTIFICATE = {"CERT_FILE": "KEY_FILE", "CLIENT_CERT_FILE": "CLIENT_KEY_FILE"}
 _SETTINGS = (
-    *(f"ETCD_{kind}{name}" for kind in ("", "PEER_") for name in _PAIRS),
+    *(f"ETCD_{kind}{name}" for kind in ("", "PEER_") for name in _KEY_SETTING_BY_CERTIFICATE),
     "ETCD_TRUSTED_CA_FILE",
     "ETCD_PEER_TRUSTED_CA_FILE",
 )
-_NOT_PLAIN = "not a plain text file in PEM format, which etcd requires"
+_NOT_PEM = "not a plain text file in PEM format, which etcd requires"
 # Longer files are bundles of public CAs, whose content the controller does not need.
-_LONGEST = 32768
+_MAX_FILE_CHARACTERS = 32768
 # The controller compares the collection's own CA files by content, and they include all accepted CAs.
-_LONGEST_OWN_CA_FILE = 1 << 20
+_MAX_OWN_CA_FILE_CHARACTERS = 1 << 20
 _PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
 
 
@@ -139,7 +139,7 @@ def observed_certificates(
             key = f"{path[: -len('.crt')]}.key"
             if os.path.exists(key):
                 keys.setdefault(path, key)
-    certificates = [_observed(path, keys.get(path, ""), tuple(names)) for path, names in settings.items()]
+    certificates = [_observe_certificate(path, keys.get(path, ""), tuple(names)) for path, names in settings.items()]
     return tuple(
         _with_obstacle(certificate, keys.get(certificate.path, ""), owner or NOBODY)
         if certificate.path in others
@@ -150,7 +150,7 @@ def observed_certificates(
 
 def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -> ObservedCertificate:
     """Add what prevents ``reader`` from reading a certificate that the collection does not manage, or its key."""
-    obstacles = (obstacle(path, reader) for path in (certificate.path, key) if path)
+    obstacles = (find_read_obstacle(path, reader) for path in (certificate.path, key) if path)
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 
 
@@ -190,20 +190,20 @@ def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, read
     return ""
 
 
-def _observed(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
+def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
     """Read a certificate file, and check its format and that it matches ``key``, unless ``key`` is empty.
 
     ``settings`` are the names of the settings that refer to the file. The content of an overlong file is left out.
     """
-    longest = _LONGEST_OWN_CA_FILE if is_authority(path) else _LONGEST
+    longest = _MAX_OWN_CA_FILE_CHARACTERS if is_authority(path) else _MAX_FILE_CHARACTERS
     try:
         text = _read_regular(path, longest + 1)
     except OSError as error:
         return ObservedCertificate(path, "", settings, f"cannot be read: {error.strerror or error}")
-    problem = "" if is_plain(text) or not settings else f"is {_NOT_PLAIN} (openssl x509 converts it)"
+    problem = "" if is_plain(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
     if key and not problem:
-        problem = _problem(path, key)
-    return ObservedCertificate(path, _public_part(text) if len(text) <= longest else "", settings, problem)
+        problem = _key_pair_problem(path, key)
+    return ObservedCertificate(path, _without_private_keys(text) if len(text) <= longest else "", settings, problem)
 
 
 def _read_regular(path: str, length: int) -> str:
@@ -214,7 +214,7 @@ def _read_regular(path: str, length: int) -> str:
         return file.read(length)
 
 
-def _public_part(text: str) -> str:
+def _without_private_keys(text: str) -> str:
     """Return a file's content without private keys, which some tools keep in the same file as the certificate.
 
     A placeholder replaces each key, so that the result differs from a file that never had a key.
@@ -222,7 +222,7 @@ def _public_part(text: str) -> str:
     return _PRIVATE_KEY.sub("(private key)", text)
 
 
-def _problem(certificate: str, key: str) -> str:
+def _key_pair_problem(certificate: str, key: str) -> str:
     """Return why etcd could not load this certificate file with this key file, or an empty string."""
     try:
         _read_regular(key, 0)  # OpenSSL would wait for a named pipe
@@ -230,7 +230,7 @@ def _problem(certificate: str, key: str) -> str:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
     except ssl.SSLError as error:
         if not is_plain(read_text(key)):
-            return f"has the key {key}, which is {_NOT_PLAIN} (openssl pkey converts it)"
+            return f"has the key {key}, which is {_NOT_PEM} (openssl pkey converts it)"
         return f"does not fit its key {key}" if "MISMATCH" in str(error).upper() else f"cannot be used: {error.reason}"
     except OSError as error:
         return f"has no readable key: {key}: {error.strerror or error}"

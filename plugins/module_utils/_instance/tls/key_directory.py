@@ -32,9 +32,9 @@ from ..._core.errors import Refused, ServiceError
 from ..._core.model import RunCommand
 from ..._core.settings.certificate_names import is_authority, managed_files
 from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
-from ..._machine.files import changing, list_directory, remove_file, sync, unlinked
+from ..._machine.files import changing, list_directory, open_nofollow, remove_file, sync
 from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
-from ..._machine.service_user import Owner, make_public
+from ..._machine.service_user import Owner, make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
 from .lock_file import locked_directory
 
@@ -94,7 +94,7 @@ class KeyDirectory:
         with contextlib.ExitStack() as stack:
             if not self._dry and (create or os.path.isdir(self._path)):
                 with changing(self._path, "locked"):
-                    directory = stack.enter_context(self._reached(self._path, create=create))
+                    directory = stack.enter_context(self._pinned(self._path, create=create))
                     stack.enter_context(locked_directory(directory, shown_as=self._path))
             yield
 
@@ -192,14 +192,14 @@ class KeyDirectory:
         return not self._owner.unprivileged and find_untrusted(path) is not None
 
     @contextlib.contextmanager
-    def _reached(self, directory: str, *, create: bool) -> t.Iterator[str]:
+    def _pinned(self, directory: str, *, create: bool) -> t.Iterator[str]:
         """Yield a path to ``directory`` that no other user can redirect.
 
         Without root privileges, yield it unchanged.
         """
         if self._owner.unprivileged:
             if create:
-                make_public(directory)
+                make_public_directory(directory)
             yield directory
             return
         try:
@@ -218,7 +218,7 @@ class KeyDirectory:
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
         """
         directory, file_name = os.path.split(self._file(name))
-        with changing(self._file(name), done), self._reached(directory, create=create) as reached:
+        with changing(self._file(name), done), self._pinned(directory, create=create) as reached:
             yield os.path.join(reached, file_name)
 
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
@@ -249,7 +249,7 @@ class KeyDirectory:
         shutil.rmtree(private, ignore_errors=True)
         os.mkdir(private, 0o700)
         try:
-            with self._reached_private(private) as directory:
+            with self._pinned_private(private) as directory:
                 key = os.path.join(directory, "key")
                 if self._openssl:
                     curve = ["-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256"]
@@ -266,12 +266,12 @@ class KeyDirectory:
         sync(os.path.dirname(path))
 
     @contextlib.contextmanager
-    def _reached_private(self, directory: str) -> t.Iterator[str]:
+    def _pinned_private(self, directory: str) -> t.Iterator[str]:
         """Yield a path to a directory that was just created, after verifying that nobody has replaced it."""
         if self._owner.unprivileged:
             yield directory
             return
-        descriptor = unlinked(directory, os.O_RDONLY | os.O_DIRECTORY)
+        descriptor = open_nofollow(directory, os.O_RDONLY | os.O_DIRECTORY)
         try:
             status = os.fstat(descriptor)
             if status.st_uid != os.geteuid() or status.st_mode & 0o077 or os.listdir(descriptor):
@@ -356,7 +356,7 @@ class KeyDirectory:
 @contextlib.contextmanager
 def _open_regular(path: str) -> t.Iterator[t.BinaryIO]:
     """Open a regular file for reading, without following a link or waiting for a named pipe."""
-    with open(path, "rb", opener=unlinked) as stream:
+    with open(path, "rb", opener=open_nofollow) as stream:
         if not stat.S_ISREG(os.fstat(stream.fileno()).st_mode):
             raise OSError(errno.EINVAL, "it is not a regular file")
         yield stream

@@ -17,7 +17,7 @@ import time
 import typing as t
 
 from ..._core.errors import Refused
-from ..._machine.files import PAUSE, remove_file, unlinked
+from ..._machine.files import PAUSE, open_nofollow, remove_file
 from ..._machine.waiting import Waiting
 
 LOCK_FILE = ".lock"
@@ -57,7 +57,7 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
 def _try_to_lock(lock_path: str) -> int | None:
     """Create and lock the lock file, and return its descriptor, or ``None`` if another process holds the lock."""
     try:
-        descriptor = unlinked(lock_path, os.O_RDWR | os.O_CREAT)
+        descriptor = open_nofollow(lock_path, os.O_RDWR | os.O_CREAT)
     except PermissionError:
         if os.access(os.path.dirname(lock_path), os.W_OK) and os.path.lexists(lock_path):
             return None  # the lock of another operator who shares the directory

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers
     Container,
     Engine,
     Programs,
-    engine_of,
+    engine_in_command,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -204,7 +204,7 @@ def test_stop_container_that_outlived_its_client() -> None:
     ],
 )
 def test_the_engine_of_a_unit(unit: str | None, engine: str | None) -> None:
-    found = engine_of(unit, Answers())
+    found = engine_in_command(unit, Answers())
     assert (found.name if found else None) == engine
 
 

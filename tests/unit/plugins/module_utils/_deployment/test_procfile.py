@@ -198,7 +198,7 @@ def test_log_is_not_writable(tmp_path: Path) -> None:
 
 def test_a_runner_that_does_not_start(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Its log has the reason."""
-    monkeypatch.setattr(procfile, "_GRACE", 0.5)
+    monkeypatch.setattr(procfile, "_GRACE_SECONDS", 0.5)
     programs = tmp_path / "bin"
     programs.mkdir()
     (programs / "setsid").write_text("#!/bin/sh\necho Cannot fork >&2\nexit 1\n")
@@ -361,7 +361,7 @@ def test_processes_that_do_not_exit(machine: Machine, monkeypatch: pytest.Monkey
         service.stop()
 
     monkeypatch.setattr(os, "kill", kill)
-    monkeypatch.setattr(procfile, "_GRACE", 0.05)
+    monkeypatch.setattr(procfile, "_GRACE_SECONDS", 0.05)
     tried(
         "module_utils/_deployment/procfile.py",
         "Run as the user that started it, or as root.",

@@ -22,9 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless 
     Running,
     World,
     accepts,
+    add_digest,
     observe,
     remove,
-    stamped,
 )
 from ansible_collections.quorum.etcd.tests.unit.fake_service import LISTEN, Host
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -53,7 +53,7 @@ def test_from_nothing(host: Host) -> None:
     done = run(host.world(), UNIT, LISTEN, timeout=5)
     assert done == dataclasses.replace(dry, pid=101)
     assert host.did == ["define", "enable", "restart"]
-    assert host.written == stamped(UNIT)[0] == done.after
+    assert host.written == add_digest(UNIT)[0] == done.after
     again = run(host.world(), UNIT, LISTEN, timeout=5)
     assert (again.actions, again.pid, len(host.did)) == ([], 101, 3)
 
@@ -63,7 +63,7 @@ def die(host: Host) -> None:
 
 
 def run_something_else(host: Host) -> None:
-    host.write_unit(stamped(UNIT)[0].replace("start", "start --other"))
+    host.write_unit(add_digest(UNIT)[0].replace("start", "start --other"))
     host.restart()
 
 
@@ -71,7 +71,7 @@ def lose_the_restart(host: Host) -> None:
     """As a run does that is killed after it has written the unit."""
     host.write_unit("[Service]\n")
     host.restart()
-    host.write_unit(stamped(UNIT)[0])
+    host.write_unit(add_digest(UNIT)[0])
 
 
 def replace_the_program(host: Host) -> None:
@@ -98,7 +98,7 @@ def test_what_is_not_as_wished(host: Host, change: t.Callable[[Host], None], act
     change(host)
     assert run(host.world(dry=True), UNIT, LISTEN, timeout=5).actions == actions
     assert run(host.world(), UNIT, LISTEN, timeout=5).actions == actions
-    assert host.written == host.loaded == stamped(UNIT)[0]
+    assert host.written == host.loaded == add_digest(UNIT)[0]
     assert run(host.world(), UNIT, LISTEN, timeout=5).actions == []
 
 
@@ -150,7 +150,7 @@ def test_one_that_does_not_come_up(host: Host, why: str, unit: str) -> None:
     with pytest.raises(ServerFailed, match=r"The previous configuration was restored\.") as failed:
         run(host.world(), bad, LISTEN, timeout=5)
     assert failed.value.details["log"][-1].startswith("bind: in use")
-    assert host.written == stamped(unit)[0]
+    assert host.written == add_digest(unit)[0]
     assert run(host.world(), unit, LISTEN, timeout=5).actions == []
 
 
@@ -184,7 +184,7 @@ def test_absent(host: Host) -> None:
     assert remove(host.world(dry=True)).actions == ["remove"]
     assert host.did == []
     done = remove(host.world())
-    assert (done.actions, done.before, done.after) == (["remove"], stamped(UNIT)[0], None)
+    assert (done.actions, done.before, done.after) == (["remove"], add_digest(UNIT)[0], None)
     assert host.did == ["stop", "disable", "undefine"]
     assert remove(host.world()).actions == []
 
@@ -232,7 +232,7 @@ def test_what_is_no_unit(host: Host, text: str) -> None:
 
 
 def test_the_digest_is_of_all_of_it() -> None:
-    digests = {stamped(UNIT)[1], stamped(SIMPLE)[1], stamped(UNIT + "#\n")[1], stamped(UNIT, b"x")[1]}
+    digests = {add_digest(UNIT)[1], add_digest(SIMPLE)[1], add_digest(UNIT + "#\n")[1], add_digest(UNIT, b"x")[1]}
     assert len(digests) == 4
 
 

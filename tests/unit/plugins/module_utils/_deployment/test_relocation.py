@@ -221,7 +221,7 @@ def test_a_configured_mount_that_is_missing(machine: Machine, monkeypatch: pytes
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: (f"{machine.root}/ssd", f"{machine.root}/x"))
     assert machine.problems(machine.places("old", "ssd/wal")) == [f"no file system is mounted at {machine.root}/ssd"]
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: None)
-    assert machine.problems(machine.places("old", "ssd/wal")) == [_relocation._UNREADABLE], "it may be missing"
+    assert machine.problems(machine.places("old", "ssd/wal")) == [_relocation._MOUNTS_UNREADABLE], "it may be missing"
 
 
 def test_too_little_space(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -289,7 +289,7 @@ def test_data_is_found_where_it_was_moved(
         (machine.root / target).parent.mkdir(parents=True, exist_ok=True)
         (machine.root / source).rename(machine.root / target)
     where = moved_by_hand(machine.before, machine.places(data, wal), running=False)
-    assert where == (_relocation.Found(machine.places(*found)) if found else None)
+    assert where == (_relocation.ManualMove(machine.places(*found)) if found else None)
 
 
 @pytest.mark.parametrize("missing", [("/old",), None])
@@ -345,7 +345,7 @@ def test_how_far_a_copy_is(machine: Machine, monkeypatch: pytest.MonkeyPatch) ->
     """Also with a file that is not whole yet, and no more than once the former directories are let go."""
     previous, after = f"{machine.root}/previous", machine.places("new")
     seen: list[str] = []
-    monkeypatch.setattr(_relocation, "_BLOCK", 1)
+    monkeypatch.setattr(_relocation, "_BLOCK_BYTES", 1)
     assert how_far(previous) == ""
     carry(
         machine.before,

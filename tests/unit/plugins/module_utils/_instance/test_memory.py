@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import Usage, memory_usage
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import MemoryUsage, memory_usage
 
 MACHINE = "MemTotal:       1000 kB\nMemFree:          10 kB\nMemAvailable:    600 kB\n"
 
@@ -22,14 +22,14 @@ def write(root: Path, files: dict[str, str]) -> None:
 @pytest.mark.parametrize(
     ("files", "usage"),
     [
-        ({}, Usage(400 * 1024, 1000 * 1024)),
+        ({}, MemoryUsage(400 * 1024, 1000 * 1024)),
         (
             {
                 "proc/spl/kstat/zfs/arcstats": "13 1 0x01 147 39984 9 9\nname                            type data\n"
                 "c_min                           4    51200\nsize                            4    256000\n"
                 "compressed_size                 4    7\n"
             },
-            Usage(200 * 1024, 1000 * 1024),
+            MemoryUsage(200 * 1024, 1000 * 1024),
         ),
         (
             {
@@ -40,7 +40,7 @@ def write(root: Path, files: dict[str, str]) -> None:
                 "sys/fs/cgroup/system.slice/etcd.service/memory.current": "900\n",
                 "sys/fs/cgroup/system.slice/etcd.service/memory.stat": "anon 300\ninactive_file 50\nactive_file 100\n",
             },
-            Usage(750, 1000),
+            MemoryUsage(750, 1000),
         ),
         (
             {
@@ -50,7 +50,7 @@ def write(root: Path, files: dict[str, str]) -> None:
                 "sys/fs/cgroup/etcd.service/memory.current": "700\n",
                 "sys/fs/cgroup/etcd.service/memory.stat": "slab_reclaimable 50\nslab_unreclaimable 10\nslab 60\n",
             },
-            Usage(650, 800),
+            MemoryUsage(650, 800),
         ),
         (
             {
@@ -61,10 +61,10 @@ def write(root: Path, files: dict[str, str]) -> None:
                 "sys/fs/cgroup/memory/podman/x/memory.limit_in_bytes": "9223372036854771712\n",
                 "sys/fs/cgroup/memory/podman/x/memory.usage_in_bytes": "600\n",
             },
-            Usage(680, 1000),
+            MemoryUsage(680, 1000),
         ),
     ],
 )
-def test_whatever_is_closest_to_its_limit(tmp_path: Path, files: dict[str, str], usage: Usage) -> None:
+def test_whatever_is_closest_to_its_limit(tmp_path: Path, files: dict[str, str], usage: MemoryUsage) -> None:
     write(tmp_path, files)
     assert memory_usage(7, str(tmp_path)) == usage

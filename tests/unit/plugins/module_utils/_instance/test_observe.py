@@ -231,13 +231,13 @@ def test_release_directory_is_a_symbolic_link(tmp_path: Path) -> None:
     (tmp_path / "opt").symlink_to("disk")
     release = ObservedRelease(f"{tmp_path}/opt/3.6.16", "3.6.16")
     runs = dataclasses.replace(process(), executable=f"{tmp_path}/disk/3.6.16/etcd")
-    found = _observe._in_terms_of([release], runs)
+    found = _observe._with_release_path([release], runs)
     assert found is not None
     assert found.executable == f"{tmp_path}/opt/3.6.16/etcd"
     direct = ObservedRelease(f"{tmp_path}/disk/3.6.16", "3.6.16")
-    assert _observe._in_terms_of([release, direct], runs) == runs
-    assert _observe._in_terms_of([], runs) == runs
-    assert _observe._in_terms_of([release], None) is None
+    assert _observe._with_release_path([release, direct], runs) == runs
+    assert _observe._with_release_path([], runs) == runs
+    assert _observe._with_release_path([release], None) is None
 
 
 def test_executable_is_a_symbolic_link(tmp_path: Path) -> None:
@@ -252,7 +252,7 @@ def test_executable_is_a_symbolic_link(tmp_path: Path) -> None:
         ([link, direct], None, direct),
         ([link, direct], link.path, link),
     ):
-        found = _observe._in_terms_of(releases, runs, linked)
+        found = _observe._with_release_path(releases, runs, linked)
         assert found is not None
         assert found.executable == f"{expected.path}/etcd"
 
@@ -323,7 +323,7 @@ def test_location_of_data(
     path: str,
     wal: str,
 ) -> None:
-    monkeypatch.setattr(_process, "directory", lambda _pid: "/cwd")
+    monkeypatch.setattr(_process, "working_directory", lambda _pid: "/cwd")
     service = ProcfileService("/none", "m1", no_command)
     files = ObservedFiles(environment=written)
     data = _observe._observe_data(dataclasses.replace(instance, data_dir="/option"), service, files, runs)

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service import Service
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import WINDOW, measure
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import MEASUREMENT_SECONDS, measure
 
 NOW = 1_790_000_000.0
 HOST = ObservedHost(
@@ -97,8 +97,8 @@ def test_leader_changes_in_the_last_hour(changes: int, age: float, expected: int
     performance = measured(server)
     assert performance is not None
     assert performance.leader_changes == expected
-    assert server.since == (NOW + WINDOW - 3600 if reads_log else 0)
-    assert performance.after.time - performance.before.time == WINDOW
+    assert server.since == (NOW + MEASUREMENT_SECONDS - 3600 if reads_log else 0)
+    assert performance.after.time - performance.before.time == MEASUREMENT_SECONDS
     assert performance.after.series == {
         "etcd_server_is_leader": 1,
         'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"}': 7,

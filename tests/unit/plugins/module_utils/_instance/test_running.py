@@ -44,9 +44,9 @@ def test_a_unit_runs_its_main_process_only(monkeypatch: pytest.MonkeyPatch) -> N
     units = {7: "etcd-main.service", 8: "start.service", 9: "containerd.service", 10: ""}
     monkeypatch.setattr(_process, "servers", lambda: units)
     monkeypatch.setattr(instance, "data_in_containers", lambda: {9: "/var/lib/etcd"})
-    monkeypatch.setattr(instance, "foreign_keeper", lambda _pid: None)
+    monkeypatch.setattr(instance, "find_owning_product", lambda _pid: None)
     pod = Keeper("kubelet", "/x/etcd.yaml")
-    monkeypatch.setattr(instance, "keeper_of", lambda _pid, _service, _run: pod)
+    monkeypatch.setattr(instance, "find_supervisor", lambda _pid, _service, _run: pod)
 
     def observed(service: SystemdService) -> ObservedService:
         return ObservedService(service.name, exists=True, main_pid=7 if service.name == "etcd-main" else 1)
@@ -75,8 +75,8 @@ def test_servers_that_are_part_of_something_else_are_no_members_of_the_host(
 ) -> None:
     monkeypatch.setattr(_process, "servers", lambda: units)
     monkeypatch.setattr(instance, "data_in_containers", dict)
-    monkeypatch.setattr(instance, "foreign_keeper", lambda pid: Keeper("owner", "k0s") if pid == 7 else None)
-    monkeypatch.setattr(instance, "embedding", lambda: embedded)
+    monkeypatch.setattr(instance, "find_owning_product", lambda pid: Keeper("owner", "k0s") if pid == 7 else None)
+    monkeypatch.setattr(instance, "find_embedding_process", lambda: embedded)
     monkeypatch.setattr(SystemdService, "observed", lambda service: ObservedService(service.name, True, main_pid=8))
     no_command: t.Any = None
     assert running_servers("etcd", no_command) == found

@@ -260,7 +260,7 @@ def test_this_very_process() -> None:
     assert found is not None
     assert found.parent == os.getppid()
     assert found.alive
-    assert _process.directory(os.getpid()) == str(Path.cwd())
+    assert _process.working_directory(os.getpid()) == str(Path.cwd())
     assert _process.observe(os.getpid()) is None
 
 
@@ -348,11 +348,11 @@ def test_connection_refused(proc: Proc) -> None:
 def test_a_log_that_was_deleted_is_not_open(tmp_path: Path) -> None:
     files = tmp_path / "7" / "fd"
     files.mkdir(parents=True)
-    assert _process.has_log_open(7, root=str(tmp_path)), "its files cannot be read"
+    assert _process.has_wal_open(7, root=str(tmp_path)), "its files cannot be read"
     (files / "3").symlink_to("/var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal (deleted)")
-    assert not _process.has_log_open(7, root=str(tmp_path))
+    assert not _process.has_wal_open(7, root=str(tmp_path))
     (files / "4").symlink_to("/var/lib/etcd.aside/member/wal/0000000000000000-0000000000000000.wal")
-    assert _process.has_log_open(7, root=str(tmp_path))
+    assert _process.has_wal_open(7, root=str(tmp_path))
 
 
 def test_a_program_that_was_put_back_is_not_deleted(tmp_path: Path) -> None:
@@ -372,9 +372,9 @@ def test_whether_a_package_has_put_a_program_there(tmp_path: Path) -> None:
     files = tmp_path / "var/lib/dpkg/info"
     files.mkdir(parents=True)
     (files / "etcd-client.list").write_text("/.\n/usr/bin/etcdctl\n")
-    assert _process.package_of("/usr/bin/etcd", root=str(tmp_path)) == ""
+    assert _process.owning_package("/usr/bin/etcd", root=str(tmp_path)) == ""
     (files / "etcd-server.list").write_text("/.\n/usr/bin\n/usr/bin/etcd\n")
-    assert _process.package_of("/usr/bin/etcd", root=str(tmp_path)) == "etcd-server"
+    assert _process.owning_package("/usr/bin/etcd", root=str(tmp_path)) == "etcd-server"
 
 
 def test_what_a_service_runs_beside_the_server(proc: Proc) -> None:
@@ -388,5 +388,5 @@ def test_what_a_service_runs_beside_the_server(proc: Proc) -> None:
     ):
         proc.add(pid, parent=parent, arguments=[program])
         Path(proc.root, str(pid), "cgroup").write_text(f"{cgroup}\n")
-    assert _process.companions(11, root=proc.root) == ["/opt/flanneld"]
-    assert _process.companions(13, root=proc.root) == []
+    assert _process.other_commands_in_unit(11, root=proc.root) == ["/opt/flanneld"]
+    assert _process.other_commands_in_unit(13, root=proc.root) == []

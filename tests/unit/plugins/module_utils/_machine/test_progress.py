@@ -35,7 +35,7 @@ def test_work_may_take_as_long_as_it_moves(done: t.Callable[[float], float | Non
 
 @pytest.mark.long
 def test_a_program_that_is_slow_but_moves_runs_to_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(progress, "_PAUSE", 0.1)
+    monkeypatch.setattr(progress, "_POLL_SECONDS", 0.1)
     copy = f"for part in 1 2 3 4 5 6 7 8 9; do head -c 9000 /dev/zero; sleep 0.2; done >{tmp_path}/copy; echo done"
     assert progress.run(["sh", "-c", copy], patience=1.0).stdout == "done\n"
     with pytest.raises(subprocess.TimeoutExpired):

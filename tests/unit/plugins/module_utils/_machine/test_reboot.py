@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.reboot import away_until, reboot_reasons, set_away
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.reboot import drained_until, reboot_reasons, set_away
 
 HOUR = 3600
 
@@ -29,7 +29,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def _boot(monkeypatch: pytest.MonkeyPatch, moment: float) -> None:
-    monkeypatch.setattr(_process, "booted", lambda **_options: moment)
+    monkeypatch.setattr(_process, "init_start_time", lambda **_options: moment)
 
 
 def boot(machine: Path, monkeypatch: pytest.MonkeyPatch, *kernels: str) -> None:
@@ -166,15 +166,15 @@ def test_red_hats_core_packages(machine: Path, monkeypatch: pytest.MonkeyPatch) 
 
 def test_a_server_is_away_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     root = str(tmp_path)
-    assert away_until("etcd", root) == 0
+    assert drained_until("etcd", root) == 0
     set_away("etcd", True, root)
     now = time.time()
-    assert now < away_until("etcd", root) <= now + HOUR
-    assert away_until("etcd-green", root) == 0
+    assert now < drained_until("etcd", root) <= now + HOUR
+    assert drained_until("etcd-green", root) == 0
     for later in (HOUR + 1, -HOUR):  # also if the clock was set back
         monkeypatch.setattr(time, "time", lambda later=later: now + later)
-        assert away_until("etcd", root) == 0
+        assert drained_until("etcd", root) == 0
     monkeypatch.undo()
     for _again in range(2):
         set_away("etcd", False, root)
-        assert away_until("etcd", root) == 0
+        assert drained_until("etcd", root) == 0

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
     connection_of,
     connection_spec,
     difference,
-    present_path,
+    resolve_moved_pki_path,
     run_module,
 )
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
@@ -115,10 +115,10 @@ def test_certificates_are_found_where_the_role_has_moved_them(
     for path in (f"{tmp_path}/pki/etcd/ca.crt", "pki/etcd/ca.crt"):
         assert connection_of(validated({}, ca_path=path).validated_parameters).ca_path == str(present)
     former = tmp_path / "pki/etcd/ca.crt"
-    assert present_path(f"{former}x") == f"{former}x"
+    assert resolve_moved_pki_path(f"{former}x") == f"{former}x"
     former.parent.mkdir(parents=True)
     former.touch()
-    assert present_path(str(former)) == str(former)
+    assert resolve_moved_pki_path(str(former)) == str(former)
 
 
 def test_connection_from_environment(validated: t.Callable[..., t.Any]) -> None:

@@ -41,35 +41,37 @@ def test_what_a_server_is_part_of(
     monkeypatch: pytest.MonkeyPatch, words: str, parent: str, unit: str, cgroup: str, name: str
 ) -> None:
     monkeypatch.setattr(_process, "arguments", lambda _pid: ("etcd", words))
-    monkeypatch.setattr(_process, "above", lambda _pid: [6, 1])
+    monkeypatch.setattr(_process, "ancestors", lambda _pid: [6, 1])
     monkeypatch.setattr(_process, "executable", {6: f"/usr/bin/{parent}", 1: "/sbin/init"}.get)
-    monkeypatch.setattr(_process, "unit_of", lambda _pid: unit)
+    monkeypatch.setattr(_process, "systemd_unit", lambda _pid: unit)
     monkeypatch.setattr(other_services, "read_text", lambda _path: cgroup)
     monkeypatch.setattr(_process, "in_container", lambda _pid: True)
     of_kubeadm = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
-    monkeypatch.setattr(other_services, "pod_of", lambda own: of_kubeadm if "--name=control1" in own else None)
-    keeper = other_services.foreign_keeper(7)
+    monkeypatch.setattr(
+        other_services, "find_pod_by_arguments", lambda own: of_kubeadm if "--name=control1" in own else None
+    )
+    keeper = other_services.find_owning_product(7)
     assert (keeper.kind, keeper.name, bool(keeper.problem)) == ("owner", name, True) if keeper else not name
 
 
 def test_a_host_that_is_a_container_itself_has_its_own_server(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(other_services, "read_text", lambda _path: "5:cpu:/lxc/kv/system.slice/etcd.service\n")
     monkeypatch.setattr(_process, "arguments", lambda _pid: ("etcd",))
-    monkeypatch.setattr(_process, "unit_of", lambda _pid: "etcd.service")
-    monkeypatch.setattr(_process, "above", lambda _pid: [])
+    monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "etcd.service")
+    monkeypatch.setattr(_process, "ancestors", lambda _pid: [])
     monkeypatch.setattr(_process, "in_container", lambda _pid: False)
-    assert other_services.foreign_keeper(7) is None
+    assert other_services.find_owning_product(7) is None
 
 
 def test_units_of_nixos_are_made_from_its_configuration(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_process, "arguments", lambda _pid: ("/nix/store/0a-etcd/bin/etcd",))
-    monkeypatch.setattr(_process, "unit_of", lambda _pid: "etcd.service")
-    monkeypatch.setattr(_process, "above", lambda _pid: [])
+    monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "etcd.service")
+    monkeypatch.setattr(_process, "ancestors", lambda _pid: [])
     monkeypatch.setattr(_process, "in_container", lambda _pid: False)
     monkeypatch.setattr(other_services, "_NIXOS", str(tmp_path / "NIXOS"))
-    assert other_services.foreign_keeper(7) is None
+    assert other_services.find_owning_product(7) is None
     (tmp_path / "NIXOS").touch()
-    keeper = other_services.foreign_keeper(7)
+    keeper = other_services.find_owning_product(7)
     assert keeper is not None
     assert "part of the configuration of NixOS, which manages it" in keeper.problem
 
@@ -81,8 +83,8 @@ def test_the_program_that_contains_a_member(monkeypatch: pytest.MonkeyPatch) -> 
     monkeypatch.setattr(_process, "files", files.get)
     monkeypatch.setattr(_process, "is_etcd", lambda pid: pid == 8)
     monkeypatch.setattr(_process, "executable", {9: "/var/lib/rancher/k3s/data/current/bin/k3s"}.get)
-    keeper = other_services.embedding()
+    keeper = other_services.find_embedding_process()
     assert keeper is not None
     assert keeper.name == "k3s"
     del files[9]
-    assert other_services.embedding() is None
+    assert other_services.find_embedding_process() is None

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files impo
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import Places, note_origin
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import candidates, mounts
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import host_path_candidates, parse_mountinfo
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import (
     adoptable,
     server_process,
@@ -60,7 +60,7 @@ CONTAINER = r"""300 200 0:50 / / rw,relatime - overlay overlay rw
     ],
 )
 def test_where_the_host_has_files_of_a_container(path: str, paths: list[str]) -> None:
-    assert list(candidates(path, mounts(CONTAINER), mounts(HOST))) == paths
+    assert list(host_path_candidates(path, parse_mountinfo(CONTAINER), parse_mountinfo(HOST))) == paths
 
 
 @pytest.fixture
@@ -77,10 +77,10 @@ def manifest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def test_a_static_pod_is_known_by_its_command(manifest: Path) -> None:
-    keeper = static_pods.pod_of(ARGUMENTS)
+    keeper = static_pods.find_pod_by_arguments(ARGUMENTS)
     assert keeper == Keeper("kubelet", str(manifest))
-    assert static_pods.pod_of(("etcd", "--name=other", "--data-dir=/var/lib/etcd")) is None
-    assert static_pods.pod_of(("etcd",)) is None
+    assert static_pods.find_pod_by_arguments(("etcd", "--name=other", "--data-dir=/var/lib/etcd")) is None
+    assert static_pods.find_pod_by_arguments(("etcd",)) is None
 
 
 def test_a_manifest_is_kept_and_comes_back(manifest: Path) -> None:
@@ -88,7 +88,9 @@ def test_a_manifest_is_kept_and_comes_back(manifest: Path) -> None:
     static_pods.remove_manifest(str(manifest))
     kept = manifest.parents[1] / "etcd.yaml"
     assert (manifest.exists(), kept.read_text()) == (False, MANIFEST)
-    assert static_pods.pod_of(ARGUMENTS) == Keeper("kubelet", str(manifest)), "a killed run has got this far"
+    assert static_pods.find_pod_by_arguments(ARGUMENTS) == Keeper("kubelet", str(manifest)), (
+        "a killed run has got this far"
+    )
     static_pods.restore(str(manifest))
     assert (manifest.read_text(), kept.exists()) == (MANIFEST, False)
 
@@ -107,28 +109,28 @@ def test_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch: pytest.Mon
 
     def move() -> None:
         Path("etcd.yaml").rename("other/etcd.yaml")
-        taken_over(static_pods.pod_of(ARGUMENTS))
+        taken_over(static_pods.find_pod_by_arguments(ARGUMENTS))
 
     tried(
         "module_utils/_unmanaged/static_pods.py",
         "Move etcd.yaml to another directory.",
-        lambda: taken_over(static_pods.pod_of(ARGUMENTS)),
+        lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         move,
     )
 
 
 def test_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(static_pods, "_DIRECTORY", str(manifest.parent))
+    monkeypatch.setattr(static_pods, "_DEFAULT_MANIFEST_DIRECTORY", str(manifest.parent))
     monkeypatch.setattr(_process, "every", lambda: [8])
 
     def start() -> None:
         monkeypatch.setattr(_process, "every", lambda: [7, 8])
-        taken_over(static_pods.pod_of(ARGUMENTS))
+        taken_over(static_pods.find_pod_by_arguments(ARGUMENTS))
 
     tried(
         "module_utils/_unmanaged/static_pods.py",
         "Start the kubelet: systemctl start kubelet.",
-        lambda: taken_over(static_pods.pod_of(ARGUMENTS)),
+        lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         start,
     )
 
@@ -182,8 +184,8 @@ class Engines:
 def server(monkeypatch: pytest.MonkeyPatch) -> None:
     """A server below the main process of its container, with its data on the host."""
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
-    monkeypatch.setattr(supervisor_search, "pod_of", lambda _arguments: None)
-    monkeypatch.setattr(_process, "above", lambda _pid: [70, 1])
+    monkeypatch.setattr(supervisor_search, "find_pod_by_arguments", lambda _arguments: None)
+    monkeypatch.setattr(_process, "ancestors", lambda _pid: [70, 1])
     monkeypatch.setattr(_process, "every", list)
     monkeypatch.setattr(supervisor_search, "host_data_dir", lambda _pid: "/var/lib/etcd")
 
@@ -200,7 +202,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
     ],
 )
 def test_containers_that_can_and_cannot_be_stopped_for_good(engines: Engines, problem: str) -> None:
-    keeper = supervisor_search.keeper_of(71, "etcd", engines)
+    keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     assert keeper.name == "etcd1"
     assert keeper.problem.startswith(problem)
@@ -212,8 +214,8 @@ def test_a_container_of_another_unit() -> None:
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
         "Set etcd_service to quadlet.",
-        lambda: taken_over(supervisor_search.keeper_of(71, "etcd", Engines(unit="quadlet.service"))),
-        lambda: taken_over(supervisor_search.keeper_of(71, "quadlet", Engines(unit="quadlet.service"))),
+        lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(unit="quadlet.service"))),
+        lambda: taken_over(supervisor_search.find_supervisor(71, "quadlet", Engines(unit="quadlet.service"))),
     )
 
 
@@ -223,14 +225,14 @@ def test_a_container_that_podman_starts_at_each_boot() -> None:
 
     def disable() -> None:
         engines.enabled = 1
-        taken_over(supervisor_search.keeper_of(71, "etcd", engines))
+        taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
         "Disable podman-restart.service (systemctl disable --now podman-restart.service), or upgrade Podman to 5.1.",
-        lambda: taken_over(supervisor_search.keeper_of(71, "etcd", engines)),
+        lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", engines)),
         disable,
-        lambda: taken_over(supervisor_search.keeper_of(71, "etcd", Engines(engine="podman"))),
+        lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(engine="podman"))),
     )
 
 
@@ -241,7 +243,7 @@ def test_a_container_that_another_one_would_follow() -> None:
     def run_by(**labels: str) -> None:
         engines = Engines(restarts="no")
         engines.containers[0]["Config"]["Labels"] = {name.replace("_", "."): value for name, value in labels.items()}
-        taken_over(supervisor_search.keeper_of(71, "etcd", engines))
+        taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     with pytest.raises(Refused, match=r"would start another server with its data .* without Docker Swarm"):
         run_by(com_docker_swarm_task="x")
@@ -260,7 +262,7 @@ def test_data_that_ends_with_its_container(monkeypatch: pytest.MonkeyPatch) -> N
 
     def with_data_in(path: str) -> None:
         monkeypatch.setattr(supervisor_search, "host_data_dir", lambda _pid: path)
-        taken_over(supervisor_search.keeper_of(71, "etcd", engines))
+        taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
@@ -281,7 +283,7 @@ def test_a_container_in_the_network_of_another_one(monkeypatch: pytest.MonkeyPat
         engines = Engines(restarts="no")
         engines.containers[0]["HostConfig"]["NetworkMode"] = network
         engines.containers[0]["NetworkSettings"] = {"Ports": {f"{port[1:]}/tcp": at for port, at in ports.items()}}
-        taken_over(supervisor_search.keeper_of(71, "etcd", engines))
+        taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
@@ -304,10 +306,12 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
         engines.containers[0]["NetworkSettings"] = {"Ports": {"2379/tcp": places}}
         monkeypatch.setattr(supervisor_search, "host_data_dir", lambda _pid: data)
         monkeypatch.setattr(
-            supervisor_search, "pod_of", lambda _words: Keeper("kubelet", "/pods/etcd.yaml") if in_pod else None
+            supervisor_search,
+            "find_pod_by_arguments",
+            lambda _words: Keeper("kubelet", "/pods/etcd.yaml") if in_pod else None,
         )
         monkeypatch.setattr(_process, "has_own_network", lambda _pid: own_network)
-        taken_over(supervisor_search.keeper_of(71, "etcd", engines))
+        taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
@@ -354,8 +358,8 @@ def test_the_unit_whose_container_may_have_no_name(
     words = ("/usr/bin/docker", "run", *options, config["Image"], *given)
     monkeypatch.setattr(_process, "every", lambda: [60])
     monkeypatch.setattr(_process, "arguments", lambda _pid: words)
-    monkeypatch.setattr(_process, "unit_of", lambda _pid: "etcd.service")
-    keeper = supervisor_search.keeper_of(71, "etcd", engines)
+    monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "etcd.service")
+    keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     assert keeper.unit == ("" if given == ["sh"] else "etcd.service")
 
@@ -364,8 +368,8 @@ def test_the_unit_whose_container_may_have_no_name(
 def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatch) -> None:
     engines = Engines()
     engines.containers = []
-    monkeypatch.setattr(_process, "unit_of", lambda _pid: "kv.service")
-    keeper = supervisor_search.keeper_of(71, "etcd", engines)
+    monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "kv.service")
+    keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     assert "container of kv.service that is not run by rootful Docker or Podman" in keeper.problem
     contained = {71}
@@ -373,8 +377,8 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(_process, "in_container", contained.__contains__)
 
     def adopt() -> None:
-        pid = supervisor_search.kept_server(["/var/lib/etcd"])
-        taken_over(supervisor_search.keeper_of(pid, "etcd", engines) if pid else None)
+        pid = supervisor_search.find_containerized_server(["/var/lib/etcd"])
+        taken_over(supervisor_search.find_supervisor(pid, "etcd", engines) if pid else None)
 
     def run_by_docker() -> None:
         engines.containers = Engines().containers
@@ -399,7 +403,7 @@ def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatc
 def test_a_container_stops_for_good_and_starts_as_before(monkeypatch: pytest.MonkeyPatch, policy: str) -> None:
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
     engines = Engines(restarts=policy)
-    keeper = supervisor_search.keeper_of(71, "etcd", engines)
+    keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
     control = supervisors.Keepers(SystemdService("etcd", no_command), engines)
     control.stop(keeper, 71)
@@ -479,11 +483,11 @@ def test_a_server_in_a_container_is_that_of_its_future_unit(
         (tmp_path / "etcd.env").touch()
     keeper = Keeper("docker", "etcd1")
     process = ObservedProcess(71, "/usr/local/bin/etcd", {"ETCD_CERT_FILE": "certs/a.pem", "ETCD_NAME": "a"}, 0.0)
-    monkeypatch.setattr(_process, "directory", lambda _pid: "/opt")
+    monkeypatch.setattr(_process, "working_directory", lambda _pid: "/opt")
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
     monkeypatch.setattr(SystemdService, "observe", lambda _self, _pid: process)
-    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
-    monkeypatch.setattr(adoptable, "keeper_of", lambda *_arguments: keeper)
+    monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: keeper)
     monkeypatch.setattr(server_process, "host_path", lambda _pid, path: f"/host{path}")
     monkeypatch.setattr(server_process, "host_data_dir", lambda _pid: "/var/lib/etcd")
     monkeypatch.setattr(Engine, "described", lambda _engine, _name: [{"HostConfig": {"Memory": 1024}}])
@@ -508,7 +512,7 @@ def test_a_keeper_that_is_to_start_its_server_again(
     monkeypatch.setattr(SystemdService, "stop", lambda _self: None)
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
     monkeypatch.setattr(SystemdService, "unit", lambda _self: unit[0])
-    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 0)
+    monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 0)
     monkeypatch.setattr(supervisors, "KUBELET_DELAY_SECONDS", 0.0)
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit=None, unmanaged=True, keeper=Keeper("kubelet", str(manifest)))
@@ -532,7 +536,7 @@ def data(tmp_path: Path) -> Path:
 @pytest.mark.usefixtures("server")
 def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """It is between two attempts. Others have the same directory, too."""
-    monkeypatch.setattr(supervisor_search, "keeper_of_data", lambda _path: None)
+    monkeypatch.setattr(supervisor_search, "find_pod_by_data_dir", lambda _path: None)
     engines = Engines()
     engines.containers = [
         container(0, "old", data, day=1),
@@ -541,22 +545,24 @@ def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: py
         container(9, "monitoring", "/", day=21, image="quay.io/prometheus/node-exporter"),
     ]
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert supervisor_search.idle_keeper(str(data), service, engines) == Keeper("docker", "etcd1", restarts="always")
+    assert supervisor_search.find_idle_supervisor(str(data), service, engines) == Keeper(
+        "docker", "etcd1", restarts="always"
+    )
     Path(service.path).parent.mkdir(parents=True)
     Path(service.path).write_text(
         "[Service]\nExecStartPre=-/usr/bin/docker rm -f etcd1\nExecStart=/usr/local/bin/etcd\n"
     )
-    keeper = supervisor_search.idle_keeper(str(data), service, engines)
+    keeper = supervisor_search.find_idle_supervisor(str(data), service, engines)
     assert keeper is not None
     assert keeper.unit == "etcd.service"
     (data / "member").rmdir()
-    assert supervisor_search.idle_keeper(str(data), service, engines) is None
+    assert supervisor_search.find_idle_supervisor(str(data), service, engines) is None
 
 
 def test_the_pod_that_may_start_a_server_again(data: Path, manifest: Path) -> None:
     manifest.write_text(f"{MANIFEST}  volumes:\n  - hostPath:\n      path: {data}\n")
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert supervisor_search.idle_keeper(str(data), service, no_command) == Keeper("kubelet", str(manifest))
+    assert supervisor_search.find_idle_supervisor(str(data), service, no_command) == Keeper("kubelet", str(manifest))
 
 
 @pytest.mark.parametrize("runs_it", [False, True])
@@ -565,8 +571,8 @@ def test_a_manifest_that_was_written_again(
 ) -> None:
     """kubeadm does that. Its pod fails beside the server of the collection, unless it was faster at boot."""
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True, main_pid=5))
-    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
-    monkeypatch.setattr(_process, "has_log_open", lambda _pid: runs_it)
+    monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
+    monkeypatch.setattr(_process, "has_wal_open", lambda _pid: runs_it)
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
     keeper = Keeper("kubelet", str(manifest))
     files = Files(str(tmp_path / "etcd"))
@@ -584,7 +590,7 @@ def test_a_stopped_container_keeps_its_restart_policy(tmp_path: Path, monkeypatc
     """It is not adopted yet, so that the policy is stored nowhere else."""
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
     monkeypatch.setattr(SystemdService, "stop", lambda _self: None)
-    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
+    monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
     engines = Engines()
     adoptable_service(engines, Files(str(tmp_path))).pause()
     assert engines.calls == ["stop --time=30 etcd1"]
@@ -594,8 +600,8 @@ def test_a_stopped_container_keeps_its_restart_policy(tmp_path: Path, monkeypatc
 def test_a_container_that_its_former_tool_has_started_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """As kubespray does when it runs again."""
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True, state="active"))
-    monkeypatch.setattr(adoptable, "kept_server", lambda _path: 71)
-    monkeypatch.setattr(_process, "has_log_open", lambda _pid: True)
+    monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
+    monkeypatch.setattr(_process, "has_wal_open", lambda _pid: True)
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit=None, unmanaged=True, keeper=Keeper("docker", "etcd1"))
     files.write_environment({"QUORUM_CONFIG_DIGEST": "1"})
@@ -625,6 +631,6 @@ def test_a_container_that_has_its_data_back(tmp_path: Path, monkeypatch: pytest.
     note_origin(files, Places.of("/volumes/kv/_data"))
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True))
     monkeypatch.setattr(supervisor_search, "data_in_containers", lambda: {71: "/volumes/kv/_data"})
-    monkeypatch.setattr(adoptable, "keeper_of", lambda *_arguments: Keeper("podman", "kv"))
+    monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: Keeper("podman", "kv"))
     observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.state) == (71, "active")

@@ -19,7 +19,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import installer, launcher
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import AwayCommand
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import DrainCommand
 
 PRINTS_ARGUMENTS = "import json, sys; print(json.dumps([sys.flags.isolated, *sys.argv[1:]]))"
 
@@ -29,7 +29,7 @@ def _own_link(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(launcher, "LINK", str(tmp_path / "sbin/etcd-away"))
 
 
-def make_command(root: Path, service: str = "etcd", main: str = PRINTS_ARGUMENTS, **options: str) -> AwayCommand:
+def make_command(root: Path, service: str = "etcd", main: str = PRINTS_ARGUMENTS, **options: str) -> DrainCommand:
     """Return the command of an instance, with a host tool that runs ``main``."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
@@ -38,7 +38,7 @@ def make_command(root: Path, service: str = "etcd", main: str = PRINTS_ARGUMENTS
     tool = installer.HostTool(str(root / "releases"), archive=base64.b64encode(stream.getvalue()).decode())
     config_dir = root / service
     config_dir.mkdir(exist_ok=True)
-    return AwayCommand(service, str(config_dir), {"service": service, **options}, tool)
+    return DrainCommand(service, str(config_dir), {"service": service, **options}, tool)
 
 
 def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:

@@ -114,7 +114,7 @@ def build(
         cache=cache,
     )
     workdir.mkdir()
-    with mock.patch.object(release_go, "_USUAL_PLACES", tuple(machine.versions)):
+    with mock.patch.object(release_go, "_USUAL_GO_PATHS", tuple(machine.versions)):
         return builder(version, arch, str(workdir))
 
 
@@ -141,7 +141,7 @@ def test_build_with_installed_go(tmp_path: Path, installed: t.Callable[[str], st
 
 
 def test_without_a_directory_the_proxies_are_only_checked(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(release_go, "_USUAL_PLACES", ())
+    monkeypatch.setattr(release_go, "_USUAL_GO_PATHS", ())
     machine, environ = Machine({}), {"GOPROXY": PROXY, "PATH": "/nonexistent"}
     builder = release_go.GoBuilder(run=machine, fetcher=Network(mod()), environ=environ, machine="x86_64")
     assert builder(VERSION, "amd64", "") == {}
@@ -153,7 +153,7 @@ def test_without_a_directory_the_proxies_are_only_checked(monkeypatch: pytest.Mo
 def test_go_on_path_is_found(
     tmp_path: Path, installed: t.Callable[[str], str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(release_go, "_USUAL_PLACES", ())
+    monkeypatch.setattr(release_go, "_USUAL_GO_PATHS", ())
     go = installed("bin")
     machine = Machine({go: "1.26"})
     builder = release_go.GoBuilder(

@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, ReleaseError, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import LIMIT, Engine
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import CALL_TIMEOUT_SECONDS, Engine
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases import image as _image
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.image import (
     InstallResult,
     desired_image,
     ensure,
-    trust,
+    install_registry_ca,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -43,7 +43,7 @@ class Fake(Engine):
     def present(self) -> bool:
         return self.there
 
-    def call(self, *words: str, timeout: float = LIMIT) -> tuple[int, str, str]:
+    def call(self, *words: str, timeout: float = CALL_TIMEOUT_SECONDS) -> tuple[int, str, str]:
         self.calls.append(words)
         self.limits[words[0]] = timeout
         if words[0] == "info":
@@ -210,7 +210,7 @@ def test_timeout_applies_to_each_source(tmp_path: Path) -> None:
     engine = Fake(remote={str(archive): "slow", NAME: RIGHT})
     outcome = reconcile(engine, f"file://{archive}", NAME, timeout=7)
     assert outcome.attempts[0].reason == "timed out after 7 s"
-    assert (outcome.after, engine.limits) == (RIGHT, {"load": 7, "pull": 7, "tag": LIMIT})
+    assert (outcome.after, engine.limits) == (RIGHT, {"load": 7, "pull": 7, "tag": CALL_TIMEOUT_SECONDS})
 
 
 def test_engine_that_times_out_is_not_a_failure_of_a_source(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -294,7 +294,7 @@ def test_registries_without_tls() -> None:
 
 
 def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_image, "_CERTIFICATES", {"docker": str(tmp_path)})
+    monkeypatch.setattr(_image, "_CERTIFICATE_DIRECTORIES", {"docker": str(tmp_path)})
     engine = Fake("docker", {"r.example:5000/etcd:v3.6.16": RIGHT})
     reconcile(engine, "r.example:5000/etcd", registries={"r.example:5000": {"ca": PEM}})
     written = tmp_path / "r.example:5000" / "quorum-etcd.crt"
@@ -303,19 +303,19 @@ def test_trust_a_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> No
     file = tmp_path / "ca.pem"
     file.write_text(PEM + "\n")
     before = written.stat().st_ino
-    trust("r.example:5000", str(file), str(tmp_path))
+    install_registry_ca("r.example:5000", str(file), str(tmp_path))
     assert written.stat().st_ino == before, "it is not written again"
     tried(
         "module_utils/_deployment/releases/image.py",
         "Set the registry's ca to a certificate in PEM format, or to the path of a file on the host.",
-        lambda: trust("r.example:5000", str(tmp_path / "none.pem"), str(tmp_path)),
-        lambda: trust("r.example:5000", PEM, str(tmp_path)),
-        lambda: trust("r.example:5000", str(file), str(tmp_path)),
+        lambda: install_registry_ca("r.example:5000", str(tmp_path / "none.pem"), str(tmp_path)),
+        lambda: install_registry_ca("r.example:5000", PEM, str(tmp_path)),
+        lambda: install_registry_ca("r.example:5000", str(file), str(tmp_path)),
     )
     with pytest.raises(ReleaseError, match="Not a directory"):
-        trust("r.example:5000", PEM, str(file))
+        install_registry_ca("r.example:5000", PEM, str(file))
     with pytest.raises(ReleaseError, match="cannot be installed"):
-        trust("r.example:5000", f"{PEM}\n# über", str(tmp_path))
+        install_registry_ca("r.example:5000", f"{PEM}\n# über", str(tmp_path))
     assert [path.name for path in written.parent.iterdir()] == [written.name]
     assert written.read_text() == PEM + "\n"
 

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.image_name import ImageName
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.image import lacks
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.image import registry_lacks_image
 
 DIGEST = "sha256:" + "a8" * 32
 
@@ -69,8 +69,10 @@ def test_lacks(registry: tuple[str, str]) -> None:
         (f"{host}/etcd:v3.6.99@{DIGEST}", True),
         (f"{host}/etcd:v3.6.16@sha256:{'0' * 64}", False),
     ):
-        assert lacks(ImageName.parse(image), UrlFetcher(60), insecure=True) is (not there and kind != "users"), image
+        assert registry_lacks_image(ImageName.parse(image), UrlFetcher(60), insecure=True) is (
+            not there and kind != "users"
+        ), image
 
 
 def test_unreachable_registry_may_have_the_image() -> None:
-    assert not lacks(ImageName.parse("127.0.0.1:1/etcd:v3.6.16"), UrlFetcher(60))
+    assert not registry_lacks_image(ImageName.parse("127.0.0.1:1/etcd:v3.6.16"), UrlFetcher(60))

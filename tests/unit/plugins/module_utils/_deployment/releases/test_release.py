@@ -631,7 +631,7 @@ def test_a_directory_that_cannot_be_written(place: Place, monkeypatch: pytest.Mo
         denied.clear()
         return attempt()
 
-    monkeypatch.setattr(release, "make_public", make_public)
+    monkeypatch.setattr(release, "make_public_directory", make_public)
     tried(
         "module_utils/_deployment/releases/release.py",
         "Set become: true, or choose another dest.",

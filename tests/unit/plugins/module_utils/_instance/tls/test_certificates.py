@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls import certificates
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certificates import (
     Reader,
+    find_read_obstacle,
     observed_certificates,
-    obstacle,
 )
 
 BLOCK = "-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n"
@@ -105,7 +105,7 @@ def test_what_keeps_a_user_from_reading_a_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, modes: tuple[int, int], reader: Reader, reads: str
 ) -> None:
     """Units of root have the capability to read all files."""
-    monkeypatch.setattr(certificates, "_above", lambda path: [os.path.dirname(path)] if "/ssl/" in path else [])
+    monkeypatch.setattr(certificates, "_ancestors", lambda path: [os.path.dirname(path)] if "/ssl/" in path else [])
     path = tmp_path / "ssl/key.pem"
     path.parent.mkdir()
     path.touch()
@@ -113,7 +113,7 @@ def test_what_keeps_a_user_from_reading_a_file(
     path.chmod(modes[1])
     path.parent.chmod(modes[0])
     for named in (path, tmp_path / "link.pem"):
-        problem = obstacle(str(named), reader)
+        problem = find_read_obstacle(str(named), reader)
         assert Path(problem.partition(" ")[0]).name == reads
     path.parent.chmod(0o700)
 

@@ -101,7 +101,7 @@ def origin(files: Files) -> Places | None:
 
 
 def interrupted_origin(files: Files) -> Places | None:
-    """Return the result of ``origin`` while an adoption is unfinished, and ``None`` at any other time."""
+    """Return the recorded original directories while an adoption is unfinished, and ``None`` at any other time."""
     return origin(files) if is_being_adopted(files) else None
 
 

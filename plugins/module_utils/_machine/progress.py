@@ -22,8 +22,8 @@ import typing as t
 from .waiting import Waiting
 
 PATIENCE = 300.0  # How long a process may make no progress. A low-priority process has to wait for all other processes.
-# Work per second (see work_of) that does not count as progress: an idle process keeps its connections alive, and an
-# idle etcd server sends heartbeats.
+# Work per second (see measure_work) that does not count as progress: an idle process keeps its connections alive, and
+# an idle etcd server sends heartbeats.
 IDLE_WORK_PER_SECOND, IDLE_SERVER = 0.001, 0.1
 _POLL_SECONDS = 1.0
 

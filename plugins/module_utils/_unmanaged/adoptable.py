@@ -81,7 +81,7 @@ class AdoptableService(Service):
         return changed
 
     def pause(self) -> None:
-        """Stop the server, but leave its container's restart policy unchanged. See ``Keepers.pause``."""
+        """Stop the server, but leave its container's restart policy unchanged. A static pod is stopped permanently."""
         observed = self.observed()
         self._systemd.stop()
         keeper = self._supervisor_by_pid.get(observed.main_pid) or observed.keeper

@@ -97,7 +97,7 @@ remedy:
   description: What to do next.
   returned: failure
   type: str
-  sample: Check the log, and whether another program listens at 127.0.0.1:2379.
+  sample: Check the service's log, and whether another process listens at 127.0.0.1:2379.
 """
 
 import typing as t

@@ -300,7 +300,7 @@ def test_a_directory_with_something_else(member: Member) -> None:
 
     tried(
         "module_utils/_rollout/relocate.py",
-        "Correct that, or set etcd_data_dir and wal-dir in etcd_settings to the present directories.",
+        "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories.",
         lambda: update(member, moved(member, "new")),
         lambda: update(member, moved(member, "data")),
         correct,

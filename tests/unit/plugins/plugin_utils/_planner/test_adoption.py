@@ -205,7 +205,7 @@ def test_a_member_that_another_program_contains() -> None:
 
     tried(
         "module_utils/_unmanaged/other_services.py",
-        "Leave it to that, and its host out of the group etcd.",
+        "Let that product manage the server, and remove the host from the group etcd.",
         scene.plan,
         leave_out,
     )

@@ -363,7 +363,7 @@ def test_a_mounted_file_is_written_over(host: Host, monkeypatch: pytest.MonkeyPa
             "fchmod",
             "",
             errno.EIO,
-            "/etc/resolv.conf.pending cannot be written: Input/output error. Fix this.",
+            "/etc/resolv.conf.pending cannot be written: Input/output error. Fix the cause, and run again.",
         ),
     ],
 )

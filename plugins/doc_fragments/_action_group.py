@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The attribute of modules that connect to etcd."""
+"""Documents the action group of the modules that connect to etcd."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """They take this after ``_attributes``."""
+    """The attribute ``action_group``. Modules list this fragment after ``_attributes``."""
 
     DOCUMENTATION = r"""
 options: {}

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Documentation of the modules' attributes."""
+"""Documents the attributes that all modules have."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Modules add C(support) and, if that is not C(full), C(details)."""
+    """The descriptions of the attributes. Each module adds ``support``, and ``details`` where needed."""
 
     DOCUMENTATION = r"""
 options: {}

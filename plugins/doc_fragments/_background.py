@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Options of modules whose work goes on in the background, as in ``OPTIONS`` there."""
+"""Documents the options of modules that continue their work in the background (``background.OPTIONS``)."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """How long to wait, and for what."""
+    """The options ``return_after`` and ``job``."""
 
     DOCUMENTATION = r"""
 options:

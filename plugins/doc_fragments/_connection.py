@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Options of all modules that connect to etcd, as in ``connection_spec``."""
+"""Documents the options of all modules that connect to etcd (``connection_spec``)."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Endpoints and TLS. The credentials are in ``_user`` and ``_login``."""
+    """The options for endpoints and TLS. The credentials are documented in ``_user`` and ``_login``."""
 
     DOCUMENTATION = r"""
 options:

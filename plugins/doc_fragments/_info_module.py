@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The attributes of modules that only read."""
+"""Documents the attributes of read-only modules."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """They take this after ``_attributes``."""
+    """The support level of each attribute. Modules list this fragment after ``_attributes``."""
 
     DOCUMENTATION = r"""
 options: {}

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Options that identify an instance of etcd on a host, as in ``instance_spec``."""
+"""Documents the options that identify an etcd instance on a host (``instance_spec``)."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The service and its directories."""
+    """The options for the service and its directories."""
 
     DOCUMENTATION = r"""
 options:

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The credentials of modules whose own options are about a user."""
+"""Documents the credentials of modules that use the option ``password`` for the user that they manage."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """They take this after ``_connection``."""
+    """The options ``login_user`` and ``login_password``. Modules list this fragment after ``_connection``."""
 
     DOCUMENTATION = r"""
 options:

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The credentials of modules that connect to etcd."""
+"""Documents the credentials of modules that connect to etcd."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """They take this after ``_connection``."""
+    """The options for the user and its password. Modules list this fragment after ``_connection``."""
 
     DOCUMENTATION = r"""
 options:

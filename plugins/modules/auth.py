@@ -145,10 +145,10 @@ Shown = t.Dict[str, t.Any]
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
-    """Make authentication and users as desired; gives the module's result with its ``diff``.
+    """Bring the users and authentication to the desired state, and return the module's result with its ``diff``.
 
-    :param check: raises an error where the module would be locked out once authentication is on.
-    :raises QuorumError: an option cannot be used, or etcd did not serve.
+    :param check: called before authentication is enabled. It raises an error if the module could not log in afterwards.
+    :raises QuorumError: an option is invalid, or a request to etcd failed.
     """
     _validate(params["users"], params["user"])
     before = accounts.enabled()
@@ -164,7 +164,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
     users = [_converge_user(accounts, options) for options in params["users"]]
     if after and not before:
         accounts.enable(password)
-        for options in params["users"]:  # now passwords can be compared, too
+        for options in params["users"]:  # etcd checks passwords only once authentication is enabled
             _converge_user(accounts, options)
     elif params["new_password"]:
         _change_password(accounts, params["user"], params["new_password"])
@@ -179,6 +179,11 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
 
 
 def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> None:
+    """Check the option ``users``. ``login`` is the user that the module logs in as.
+
+    :raises InvalidInput: a user is listed twice with different options, is root or ``login``, or does not have exactly
+        one of a password and a certificate.
+    """
     for user in users:
         if any(other["name"] == user["name"] and other != user for other in users):
             raise InvalidInput(
@@ -197,7 +202,11 @@ def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> No
 
 
 def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[Shown | None, Shown | None]:
-    """How the user is before and after, ``None`` where it does not exist."""
+    """Create, update or remove one user together with the role of the same name.
+
+    Returns the user's permissions before and after the change, for the diff. Each is ``None`` if the user does not
+    exist at that time.
+    """
     name = options["name"]
     desired = parse_permissions(options) if options["state"] == "present" else None
     roles, permissions = accounts.roles_of(name), accounts.permissions_of(name)
@@ -213,13 +222,15 @@ def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[
 
 
 def _change_password(accounts: Accounts, user: str, password: str) -> None:
+    """Set the password of an existing user, and log in with the new password. Do nothing if the user does not exist."""
     roles = accounts.roles_of(user)
     if roles is not None:
         accounts.change_user(User(user, password, append=True), roles, set_unseen=True)
-        accounts.roles_of(user)  # logs in with it
+        accounts.roles_of(user)  # any request logs in with the new password
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Connect to etcd, converge authentication and users, and return the module's result."""
     params = {**module.params}
     if params["password"]:
         params["user"] = params["user"] or ROOT

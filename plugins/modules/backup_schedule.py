@@ -177,7 +177,10 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def argument_spec() -> dict[str, dict[str, t.Any]]:
-    """Return the module's options. The action plugin makes ``files`` from the options that follow it."""
+    """Return the module's argument specification.
+
+    The action plugin builds ``files`` from the options that are listed after it.
+    """
     return {
         "service": {"type": "str", "required": True},
         "config_dir": {"type": "path", "required": True},
@@ -201,6 +204,7 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result."""
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
@@ -208,7 +212,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     with changing(params["config_dir"], "written"):
         if params["files"]:
             binaries = json.loads(params["files"]["config"]).get("programs")
-            if binaries:  # the role verifies those of its own instances
+            if binaries:  # the role itself verifies the binaries of the instances that it manages
                 require_trusted_binary(os.path.join(binaries, "etcdctl"))
             problem = find_repository_problem(schedule, params["files"], check_mode=module.check_mode)
             if problem:

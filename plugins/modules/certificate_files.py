@@ -138,7 +138,10 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def validate_files(params: t.Mapping[str, t.Any]) -> None:
-    """Verify that all names are below the directory, and that all certificates are strings."""
+    """Check the file names and certificates in the module's options.
+
+    :raises InvalidInput: a name is not a relative path below the directory, or a certificate is not a string.
+    """
     for name in (*params["keys"], *params["files"], *params["read"], *params["absent"]):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
             raise InvalidInput(
@@ -150,6 +153,7 @@ def validate_files(params: t.Mapping[str, t.Any]) -> None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Create the keys, write and remove certificates, correct the permissions, and return the module's result."""
     params = module.params
     validate_files(params)
     certificates = [*params["files"], *params["read"]]
@@ -166,7 +170,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             actions.append(f"create the system user {owner.user}")
             if not module.check_mode:
                 owner.create(module.run_command, home=params["home"])
-        elif not module.check_mode:  # there, an earlier task has not created them
+        elif not module.check_mode:  # in check mode, an earlier task may only have predicted their creation
             raise InvalidInput(
                 f"The user {owner.user} or the group {owner.group} does not exist.", remedy="Create them."
             )
@@ -193,8 +197,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         actions += [f"remove {name}" for name in directory.remove(params["absent"])]
     if params["files"] and not module.check_mode:
         config_dir = os.path.dirname(params["path"])
-        with contextlib.suppress(OSError):  # the timer writes them again
-            # An application that owns this directory could otherwise tell root where to write.
+        with contextlib.suppress(OSError):  # the backup timer writes the metrics again
+            # If an application owned this directory, it could otherwise choose where root writes the metrics.
             if owner.unprivileged or find_untrusted(config_dir) is None:
                 report_certificates(config_dir)
     existing = [name for name in params["keys"] if name not in created or not module.check_mode]

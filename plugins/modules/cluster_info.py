@@ -278,7 +278,7 @@ _MISSED = {"quorum": "had no quorum", "healthy": "was not healthy", "complete": 
 
 
 def result_of(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
-    """What the module returns."""
+    """Build the module's result from the health of the cluster and the responses of its endpoints."""
     return {
         **{name: getattr(now, name) for name in ("cluster_id", "version", "downgrade", "healthy", "complete")},
         "quorum": now.has_quorum,
@@ -300,9 +300,11 @@ def result_of(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dic
 
 
 def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float) -> dict[str, t.Any]:
-    """Look once, or until what is waited for is so.
+    """Observe the cluster, and return the module's result.
 
-    :raises QuorumError: it was not so in time; with all that was seen last.
+    If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true.
+
+    :raises QuorumError: the field did not become true in time. The error's details contain the last result.
     """
 
     def look() -> dict[str, t.Any]:
@@ -319,6 +321,7 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Observe the cluster, wait for the condition in ``wait_for`` if it is set, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     if params["wait_for"]:

@@ -127,7 +127,12 @@ from ..module_utils._rollout.relay import reachable
 
 
 def request_of(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
-    """:raises InvalidInput: there is no endpoint."""
+    """Build the defragmentation request from the module's options.
+
+    The first endpoint is the member to defragment. Any further endpoints are its peers.
+
+    :raises InvalidInput: ``endpoints`` is empty.
+    """
     if not params["endpoints"]:
         raise InvalidInput("endpoints is empty.", remedy="Set it to the client URL of the member on this host.")
     url, *peers = params["endpoints"]
@@ -136,6 +141,7 @@ def request_of(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Defragment the member if needed, record the change in ``config_dir``, and return the module's result."""
     params = module.params
     check_waits(params, "gate_timeout")
     connection = connection_of(params)

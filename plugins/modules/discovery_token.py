@@ -203,9 +203,10 @@ Result = t.Dict[str, t.Any]
 def converge(
     registry: TokenRegistry, params: t.Mapping[str, t.Any], connection: Connection, *, check_mode: bool
 ) -> Result:
-    """Create, resize or remove the token. Returns the module's result with its ``diff``.
+    """Create, resize or remove the token, and return the module's result with its ``diff``.
 
-    :raises QuorumError: the token is used, cannot be created or removed, or the registry is not available.
+    :raises QuorumError: the token is already in use or cannot be created or removed, or the discovery service is not
+        available.
     """
     if params["state"] == "absent":
         outcome = remove(registry, params["token"], check_mode=check_mode)
@@ -228,6 +229,7 @@ def converge(
 
 
 def _side(observed: ObservedToken | None) -> Result:
+    """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist."""
     if observed is None or not observed.exists:
         return {}
     side: Result = {"token": observed.token or "a new one", "size": observed.size}
@@ -237,6 +239,7 @@ def _side(observed: ObservedToken | None) -> Result:
 
 
 def act(module: AnsibleModule) -> Result:
+    """Connect to the discovery service, converge the token, and return the module's result."""
     params, connection = module.params, connection_of(module.params)
     with registry_at(params, connection) as registry:
         return converge(registry, params, connection, check_mode=module.check_mode)

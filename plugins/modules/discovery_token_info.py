@@ -133,6 +133,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, 
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Read the token from the discovery service, and return its size and registrations as the module's result."""
     params, connection = module.params, connection_of(module.params)
     with registry_at(params, connection) as registry:
         return facts(observe(registry, params["token"]))

@@ -192,9 +192,9 @@ from ..module_utils._module_support.argspec import ArgumentSpec, difference, run
 
 
 class ContentChange(t.NamedTuple):
-    """The content of a file before and after.
+    """The content of a file before and after the module ran.
 
-    ``changed`` is also true if only its service was restarted or enabled.
+    ``changed`` marks a change even if the content is the same, for example if a service was only restarted or enabled.
     """
 
     path: str
@@ -204,7 +204,6 @@ class ContentChange(t.NamedTuple):
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "records": {"type": "str"},
@@ -231,7 +230,10 @@ def argument_spec() -> ArgumentSpec:
 
 
 class Host:
-    """The DNS service of this host, as the module's options describe it. ``root`` is for tests."""
+    """The DNS service of this host, as described by the module's options.
+
+    ``root`` is the root of the file system, which tests replace.
+    """
 
     def __init__(self, module: AnsibleModule, *, root: str = "/") -> None:
         self._module = module
@@ -244,7 +246,11 @@ class Host:
         self._resolv_conf = resolv_conf_of(module, root=root)
 
     def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Serve the records. Returns the changes, and the services that already served DNS."""
+        """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
+
+        Also updates ``/etc/resolv.conf`` if the option ``resolv_conf`` is set. Returns the changes, and the names of
+        the existing dnsmasq services that received the records.
+        """
         params = self._params
         hosts: list[ContentChange] = []
 
@@ -280,7 +286,10 @@ class Host:
         return [*hosts, *changes], added.units
 
     def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Remove all that :meth:`serve` has created. Returns what it returns."""
+        """Remove everything that :meth:`serve` has created, and restore ``/etc/resolv.conf``.
+
+        Returns the changes, and the names of the existing dnsmasq services that had the records.
+        """
         restored = self._resolv_conf.restore(check_mode=self._dry)
         changes = [ContentChange(PATH, restored.before, restored.after, restored.changed), self._write_hosts("")]
         removed = self._existing.remove(check_mode=self._dry)
@@ -292,6 +301,7 @@ class Host:
         return changes, removed.units
 
     def _write_hosts(self, lines: str) -> ContentChange:
+        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block."""
         path = self._params["hosts_file"]
         before, after = write_block(path, self._params["service"], lines, check_mode=self._dry)
         if before != after and not self._dry:
@@ -299,12 +309,14 @@ class Host:
         return ContentChange(path, before, after)
 
     def _service(self, done: Outcome) -> ContentChange:
+        """Convert the outcome for the dedicated service to a change of its unit file."""
         return ContentChange(
             f"{self._params['service']}.service", done.before or "", done.after or "", bool(done.actions)
         )
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Serve or remove the DNS records, and return the module's result, including the state of the firewall."""
     if module.params["resolv_conf"] is not None:
         use_dnspython()
     host = Host(module)

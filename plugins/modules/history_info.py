@@ -330,7 +330,6 @@ Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     return ArgumentSpec(
         {
             "cluster_id": {"type": "str", "default": ""},
@@ -351,7 +350,10 @@ def argument_spec() -> ArgumentSpec:
 
 
 def wanted_by(params: t.Mapping[str, t.Any], now: float) -> Wanted:
-    """:raises InvalidInput: an option has no meaning."""
+    """Build the filter for changes from the module's options. Relative times such as ``2h`` count back from ``now``.
+
+    :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
+    """
     try:
         since = moment_before(params["since"] or "1h", now)
         until = moment_before(params["until"], now) if params["until"] else now
@@ -375,7 +377,12 @@ def wanted_by(params: t.Mapping[str, t.Any], now: float) -> Wanted:
 
 
 def programs(params: t.Mapping[str, t.Any]) -> Programs:
-    """:raises Refused: there is no etcd."""
+    """Return the etcd binaries with which the WAL is replayed.
+
+    The option ``programs`` takes precedence, then the instance in ``config_dir``, and then ``PATH``.
+
+    :raises Refused: no etcd binary was found.
+    """
     if params["config_dir"] and not params["programs"]:
         with contextlib.suppress(SnapshotError):
             return programs_of(params["config_dir"])
@@ -387,7 +394,11 @@ def programs(params: t.Mapping[str, t.Any]) -> Programs:
 
 
 def known_cluster(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """The IDs that the cluster has had, as far as the options and the member's data tell."""
+    """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
+
+    The option ``cluster_id`` takes precedence. Otherwise, the current and previous IDs come from the member's data
+    directory.
+    """
     settings = variables_in(os.path.join(params["config_dir"] or "", "etcd.env"))
     if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
         return known_ids([params["cluster_id"]])
@@ -395,13 +406,17 @@ def known_cluster(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
 
 
 def repository_of(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnBackups | None:
-    """The restic repository, if there is one."""
+    """Return access to the cluster's backups in the restic repository, or ``None`` without the option ``restic``."""
     option = "-e etcd_history_cluster_id=ID"
     return OwnBackups(Identity(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
 
 
 def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
-    """Which other clusters with this name may have the log of a time that is missing, such as one that was lost."""
+    """Return a warning if another cluster of the same name has backups in the repository that overlap one of ``gaps``.
+
+    Such a cluster may be a lost predecessor of this cluster. The list is empty if there is no such cluster or no
+    repository.
+    """
     others: list[Candidate] = []
     with contextlib.suppress(SnapshotError):
         others = repository.others() if repository is not None else []
@@ -415,8 +430,10 @@ def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) 
 def all_kept(
     params: t.Mapping[str, t.Any], ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
 ) -> t.Iterator[Kept]:
-    """What the host has, and then what a restic repository has: a snapshot from before that time, and more and more
-    members' logs.
+    """Yield sets of snapshots and WAL archives from which the history may be read, starting with the local backups.
+
+    The further sets are downloaded from the repository into ``directory``, only when the caller asks for them. All
+    contain the same snapshot, taken before ``since`` if possible, and each adds the WAL archive of one more member.
     """
     yield kept_of(params["path"], params["cluster"], ids)
     if repository is not None:
@@ -431,7 +448,13 @@ def all_kept(
 
 
 def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
-    """:raises SnapshotError: there is no log, or it cannot be read."""
+    """Read the requested changes from the WAL archive, and return the module's result.
+
+    With the option ``entries``, return instead when this host's archive received those entries, and how much of the
+    time range the archive covers.
+
+    :raises SnapshotError: there is no WAL archive, or the archive cannot be read.
+    """
     wanted = wanted_by(params, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}
     require_responsive([params["path"]])
@@ -471,6 +494,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
 
 def act(module: AnsibleModule) -> Result:
+    """Lower the CPU priority of this process, read the history, and return the module's result."""
     os.nice(_NICE)
     return history(module.params, module.run_command)
 

@@ -174,7 +174,7 @@ _ANSWER = 10.0  # seconds to wait for a registry's response in check mode
 
 
 def result_of(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.Any]:
-    """The module's result."""
+    """Build the module's result, including its ``diff``, from the outcome of the pull."""
     after = outcome.after or ("to be pulled" if outcome.changed else "")
     sides = (f"{side}\n" if side else "" for side in (outcome.before, after))
     return {
@@ -188,6 +188,7 @@ def result_of(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.Any]
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Pull the image unless the engine has it, and return the result or the progress of the background job."""
     params = {**module.params, "version": module.params["version"] or ""}
     desired = desired_image(**{name: params[name] for name in ("name", "sources", "registries", "version", "timeout")})
     engine, fetcher = Engine(params["engine"], module.run_command), UrlFetcher(_ANSWER)

@@ -167,15 +167,15 @@ from ..module_utils._core.errors import InvalidInput, Unavailable
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
 ATTEMPTS = 5
-AT_ONCE = 10_000  # keys to delete, and to return
+AT_ONCE = 10_000  # the most keys that one request deletes, and that the result lists
 
 Result = t.Dict[str, t.Any]
 
 
 def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, check_mode: bool) -> Result:
-    """Write or delete the key. Returns the module's result with its ``diff``.
+    """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
 
-    :raises QuorumError: the value cannot be stored, no server is available, or others kept changing the key.
+    :raises QuorumError: the value cannot be stored, no server is available, or other clients kept changing the key.
     """
     if params["prefix"] or params["all_keys"]:
         return _delete_prefix(clients, _prefix(params), check_mode=check_mode)
@@ -207,24 +207,31 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
 
 
 def _new_value(params: t.Mapping[str, t.Any]) -> bytes | None:
-    """What to write; ``None`` to delete the key."""
+    """Return the bytes to store, or ``None`` if the key is to be deleted."""
     if params["state"] == "absent":
         return None
     return from_base64(params["value"]) if params["base64"] else to_bytes(params["value"])
 
 
 def _is_as_desired(params: t.Mapping[str, t.Any], stored: bytes) -> bool:
+    """Return whether the stored bytes match the option ``value``, ignoring the formatting of JSON.
+
+    Always false with ``base64`` or ``state=absent``.
+    """
     return params["state"] == "present" and not params["base64"] and is_stored_as(stored, params["value"])
 
 
 def _write(clients: t.Sequence[Client], key: bytes, desired: bytes | None, present: KeyValue | None) -> bool:
-    """Write the key if it is unchanged. Returns whether it was."""
+    """Write the key, or delete it if ``desired`` is ``None``, unless the key has changed since ``present`` was read.
+
+    Returns whether the transaction was applied.
+    """
     revision = 0 if present is None else present.mod_revision
     return on_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
 
 
 def _prefix(params: t.Mapping[str, t.Any]) -> str:
-    """The prefix of the keys to delete, empty only with ``all_keys``.
+    """Return the prefix of the keys to delete. The prefix is empty only with ``all_keys``.
 
     :raises InvalidInput: the options conflict, or an empty key would match every key.
     """
@@ -242,6 +249,7 @@ def _prefix(params: t.Mapping[str, t.Any]) -> str:
 
 
 def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool) -> Result:
+    """Delete all keys that begin with ``prefix``, and return the module's result with their names and count."""
     keys = KeyRange.of_prefix(prefix.encode())
     page = _first_keys(clients, keys)
     if page.count and not check_mode:
@@ -261,11 +269,15 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
 
 
 def _first_keys(clients: t.Sequence[Client], keys: KeyRange) -> KeyPage:
+    """Read the first batch of key names in the range, together with the total number of keys in the range."""
     return on_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=AT_ONCE))
 
 
 def _delete(clients: t.Sequence[Client], keys: KeyRange, page: KeyPage) -> None:
-    """Delete a range in steps, as the cluster accepts no other writes during each. ``page`` has its first keys."""
+    """Delete a key range in batches, because each delete request blocks all other writes to the cluster.
+
+    ``page`` is the first batch of keys in the range.
+    """
     while page.count > len(page.entries) > 0:
         middle = page.entries[-1].key + b"\0"
         _delete_at_once(clients, KeyRange(keys.first, middle))
@@ -279,12 +291,15 @@ def _delete_at_once(clients: t.Sequence[Client], keys: KeyRange) -> None:
 
 
 def _shown(params: t.Mapping[str, t.Any], value: bytes | None) -> str | None:
+    """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8."""
     if value is None:
         return None
     return base64.b64encode(value).decode("ascii") if params["base64"] else value.decode("utf-8", "replace")
 
 
 def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | None) -> Result:
+    """Build the diff of one key. Without ``show_values``, the diff contains only the sizes of the values."""
+
     def side(value: bytes | None, note: str = "") -> Result:
         if value is None:
             return {}
@@ -292,11 +307,12 @@ def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | No
             return {params["key"]: _shown(params, value)}
         return {params["key"]: f"{len(value)} bytes{note}"}
 
-    # not even a digest, as it would allow guessing the value
+    # The diff contains no digest either, because a digest would allow guessing the value.
     return {"before": side(before), "after": side(after, "" if before in (None, after) else ", changed")}
 
 
 def act(module: AnsibleModule) -> Result:
+    """Connect to etcd, write or delete keys, and return the module's result."""
     params = module.params
     with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
         return converge(clients, params, check_mode=module.check_mode)

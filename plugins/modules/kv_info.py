@@ -95,6 +95,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, 
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Read the key, or all keys with the prefix, and return the entries and their count as the module's result."""
     params = module.params
     if not params["key"] and not params["prefix"]:
         raise InvalidInput("The key is empty.", remedy="Set key, or prefix to read all keys.")

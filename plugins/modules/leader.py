@@ -124,7 +124,9 @@ PAUSE = 0.1
 def transfer_leadership(
     cluster: ClusterClient, *, to: str, away_from: str, timeout: float, dry: bool
 ) -> tuple[MemberHealth, MemberHealth]:
-    """Transfer leadership. Returns the previous and the new leader. ``dry`` only predicts the result.
+    """Transfer leadership, retrying for up to ``timeout`` seconds, and return the previous and the new leader.
+
+    Both are the same member if no transfer is needed. With ``dry``, only predict the result.
 
     :raises QuorumError: there is no suitable member, or the transfer timed out.
     """
@@ -144,12 +146,12 @@ def transfer_leadership(
                 target.id, timeout=max(waiting.seconds_left(time.monotonic()), PAUSE)
             )
             problem = Refused(f"{previous.label} is still the leader after a transfer.")
-            if not transferred:  # the next look shows the new leader, even if the time is up
+            if not transferred:  # always observe the new leader once, even after the timeout
                 transferred = True
                 time.sleep(PAUSE)
                 continue
         except (Rejected, Unavailable, Unreachable, Refused) as error:
-            # After an election another member may lead, and a healthy member may return.
+            # Retry: an election may produce another leader, and an unhealthy member may recover.
             problem = error
         if dry or waiting.is_over(time.monotonic()):
             raise problem
@@ -157,10 +159,12 @@ def transfer_leadership(
 
 
 def _names(row: MemberHealth) -> dict[str, str]:
+    """Return the member's name and ID as a dict for the module's result."""
     return {"name": row.name, "id": row.id}
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Connect to etcd, transfer leadership if needed, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

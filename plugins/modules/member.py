@@ -198,7 +198,6 @@ from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, co
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "name": {"type": "str", "default": ""},
         "peer_urls": {"type": "list", "elements": "str"},
@@ -214,11 +213,12 @@ def argument_spec() -> ArgumentSpec:
 
 
 def _fields(member: Member) -> dict[str, t.Any]:
+    """Return the member's fields, including ``started``, as a dict for the module's result."""
     return {**encode(member), "started": member.started}
 
 
 def _listing(members: t.Sequence[Member]) -> dict[str, t.Any]:
-    """Members for a diff."""
+    """Return the member list, sorted by name and ID, as one side of the diff."""
     entries = (
         {"id": member.id, "name": member.name, "peer_urls": list(member.peer_urls), "is_learner": member.is_learner}
         for member in members
@@ -227,6 +227,7 @@ def _listing(members: t.Sequence[Member]) -> dict[str, t.Any]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Change the member list as requested, record a removal in ``config_dir``, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

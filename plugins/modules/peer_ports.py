@@ -104,7 +104,9 @@ from ..module_utils._rollout.relay import PEER_PORT, blocked
 
 
 def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
-    """:raises Refused: a port is closed.
+    """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
+
+    :raises Refused: a port is blocked.
     :raises InvalidInput: a URL or the timeout is not valid.
     """
     check_timeout(timeout)
@@ -129,6 +131,7 @@ def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result."""
     params = module.params
     verify(params["host"], params["peers"], params["timeout"])
     if not params["log_dir"]:

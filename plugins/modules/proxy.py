@@ -111,6 +111,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, difference, run
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Start, update or remove the proxy's systemd service, and return the module's result."""
     params = module.params
     world = World(SystemdService(params["service"], module.run_command), dry=module.check_mode)
     if params["state"] == "absent":

@@ -116,7 +116,6 @@ from ..module_utils._rollout.reconnect import reconnect
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "release": {"type": "str", "required": True},
         "environment": {"type": "dict", "required": True},
@@ -129,7 +128,10 @@ def argument_spec() -> ArgumentSpec:
 
 
 def reconnected(module: AnsibleModule) -> list[str]:
-    """The actions. Nothing is done if the member has found its quorum meanwhile."""
+    """Stop the server, update the peer URLs in the member list through a temporary server, and return the actions.
+
+    Does nothing and returns an empty list if the member is healthy, because the cluster has then regained its quorum.
+    """
     params = module.params
     instance = instance_of(params)
     service = service_of(instance, module.run_command)
@@ -158,6 +160,7 @@ def reconnected(module: AnsibleModule) -> list[str]:
 
 
 def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
+    """Return whether the service's etcd process is running and passes its health check."""
     process = process_observer(service)(service.observed().main_pid)
     url = local_url(process.environment) if process is not None else ""
     if not url:
@@ -170,18 +173,20 @@ def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
 
 
 def _on_host(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """The server's environment, with the paths that they have outside of a container."""
+    """Return the server's environment, with paths in a container translated to paths on the host."""
     path_on_host = paths_of(instance, params["unit"])
     values = {name: str(value) for name, value in params["environment"].items()}
     return {name: path_on_host(value) if value.startswith("/") else value for name, value in values.items()}
 
 
 def _owner(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
+    """Return the UID and GID for the temporary server, or ``None`` for a Procfile or if the module is not root."""
     owner = owner_of(params)
     return None if params["deployment"] == "procfile" or owner.unprivileged else owner.ids()
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Reconnect the members while holding the instance's lock, and return the module's result."""
     check_waits(module.params, "start_timeout")
     with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
         actions = reconnected(module)

@@ -224,7 +224,6 @@ from ..module_utils._module_support.compat import mask
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "version": {"type": "str", "required": True},
         "dest": {"type": "path", "required": True},
@@ -241,13 +240,14 @@ def argument_spec() -> ArgumentSpec:
 
 
 def _side(release: Release | None) -> dict[str, t.Any]:
-    """One side of the diff."""
+    """Return the version and the file names of a release, as one side of the diff. Both are empty for ``None``."""
     if release is None:
         return {"version": "", "files": []}
     return {"version": release.version, "files": sorted(release.files)}
 
 
 def _result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
+    """Build the module's result, including its ``diff``, from the outcome of the installation."""
     names, before = programs(desired.version), _side(outcome.before)
     after = {"version": str(desired.version), "files": sorted(names)} if outcome.changed else before
     return {
@@ -264,7 +264,7 @@ def _result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]
 
 
 def _failures(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
-    """Warnings about the sources that failed, except for a cache without this release."""
+    """Return a warning for each source that failed. A cache miss does not cause a warning."""
     cache = desired.cache
     return [
         f"{attempt.source} did not provide etcd {desired.version}: {attempt.reason}."
@@ -274,6 +274,7 @@ def _failures(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Install the release unless it is installed, and return the result or the progress of the background job."""
     known_urls = module.params["passwords_from"] or ()
     params = {**module.params, "sources": [with_password(url, known_urls) for url in module.params["sources"]]}
     mask(module, passwords([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))

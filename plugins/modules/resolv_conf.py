@@ -133,6 +133,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, difference, run
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Set the nameservers in ``/etc/resolv.conf`` or restore the previous file, and return the module's result."""
     params, resolv_conf = module.params, resolv_conf_of(module)
     if params["state"] == "present":
         use_dnspython()

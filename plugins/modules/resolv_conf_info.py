@@ -91,6 +91,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Read ``/etc/resolv.conf``, and return its settings and the program that manages it as the module's result."""
     observed = resolv_conf_of(module).observe()
     return {
         **{name: getattr(observed, name) for name in ("kind", "target", "managed", "owner")},

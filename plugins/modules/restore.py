@@ -254,17 +254,16 @@ from ..module_utils._rollout.relay import reachable
 
 FILE = "restore.db"
 _IDS = ".ids"
-_OTHERS_STOP = 10.0  # seconds; then this one stops, too
+_OTHERS_STOP = 10.0  # after this time, the server stops even if the others still run
 _VERIFY = 60.0
 _PAUSE = 0.1
 _OUTDATED = 60.0
-_LOOK = 20.0  # seconds for which a repository may be silent before a first start
+_LOOK = 20.0  # how long a repository may be unresponsive before a bootstrap
 
 Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "state": {"type": "str", "choices": ["listed", "provided", "prepared", "placed", "verified"], "required": True},
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic"], "default": "file"},
@@ -297,7 +296,11 @@ def argument_spec() -> ArgumentSpec:
 
 
 def looked_up(module: AnsibleModule) -> Result:
-    """Before a first start, whether the repository has backups of a cluster that may be the lost one."""
+    """Search the restic repository for backups of a lost cluster that the new cluster may be replacing.
+
+    Implements ``state=listed``, which runs before a bootstrap. The result's ``progress`` describes the backups, or the
+    error if the repository could not be read.
+    """
     params = module.params
     problem, found = "", []
     repository = _repository(params, silence=_LOOK, patience=0.0)
@@ -306,13 +309,17 @@ def looked_up(module: AnsibleModule) -> Result:
         found = repository.like()
     except RepositoryMissing:
         pass
-    except (SnapshotError, OSError, LookupError, TypeError, ValueError) as error:  # also for what others have stored
+    except (SnapshotError, OSError, LookupError, TypeError, ValueError) as error:  # other tools may store any data
         problem = str(error)
     return {"changed": False, "actions": [], "progress": first_start_text(params["cluster"], found, problem)}
 
 
 def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = "") -> str:
-    """What to say before a new cluster starts, though the repository has backups of others; empty if it has none."""
+    """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
+
+    The notice includes the command that restores the first entry of ``found``. If ``problem`` is set, the notice says
+    that the repository could not be checked. Returns an empty string if there is neither a backup nor a problem.
+    """
     if problem:
         return f"cluster {cluster}: not known whether the repository has backups of a former cluster. {problem}"
     if not found:
@@ -331,11 +338,16 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
 
 
 def provided(module: AnsibleModule) -> Result:
+    """Obtain the snapshot to restore from the option ``source``, and return the module's result.
+
+    Implements ``state=provided``. The snapshot is copied to ``copy_to`` if that is set. With ``keep``, a snapshot that
+    was built here stays next to the data directory.
+    """
     params = module.params
     if params["source"] == "file":
         return _handed_over(params["snapshot"], params["copy_to"])
     kept = restore.kept_snapshot(params["data_dir"])
-    _remove(kept)  # a killed run has left it
+    _remove(kept)  # a killed run may have left this file behind
     if params["source"] == "data" and params["backups"] == datadir.beside(params["data_dir"]):
         if module.check_mode:
             module.warn("The rehearsal ends here: the data is that of an interrupted restore.")
@@ -352,7 +364,7 @@ def provided(module: AnsibleModule) -> Result:
         if params["copy_to"]:
             result["copied"] = _handed_over(file, params["copy_to"])["copied"]
         if params["keep"]:
-            os.chmod(file, 0o600)  # the directory was only open to this user
+            os.chmod(file, 0o600)  # until now, the private directory has protected the file
             for suffix in filter(lambda suffix: os.path.exists(file + suffix), ("", _IDS)):
                 os.replace(file + suffix, kept + suffix)
             result["kept"] = kept
@@ -360,7 +372,10 @@ def provided(module: AnsibleModule) -> Result:
 
 
 def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
-    """Make the snapshot, and say what is known about it."""
+    """Build the snapshot in ``file`` from the member's data, the restic repository or the local WAL archive.
+
+    Returns the fields ``snapshot`` and ``progress`` of the module's result, as far as they apply to the source.
+    """
     began, params = time.time(), module.params
     cluster, moment = params["cluster"], params["moment"]
     identity = _identity(params)
@@ -402,14 +417,21 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
 
 
 def _archived_until(params: t.Mapping[str, t.Any]) -> float:
-    """Return until when the WAL is archived on this host. Chains that end in the future do not count."""
+    """Return the time up to which the WAL is archived on this host, or 0 if there is no archive.
+
+    Archives that end in the future are ignored.
+    """
     kept = kept_of(params["backups"], params["cluster"], _identity(params).ids)
     ends = (chain.pieces[-1].until for chain in kept.chains)
     return max((until for until in ends if not is_in_future(until, time.time())), default=0.0)
 
 
 def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str:
-    """Describe a backup that is later than the restored state by the clock, but has a lower revision."""
+    """Return a note about a backup that has a later timestamp than the restored snapshot, but a lower revision.
+
+    The note says how to restore that backup instead, and is meant to be appended to a sentence. Returns an empty string
+    if there is no such backup.
+    """
     behind = (each for each in compared if 0 < each.revision < restored.revision)
     later = [each for each in behind if each.time > restored.time + CLOCK_SKEW_SECONDS]
     if not later:
@@ -427,16 +449,21 @@ def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str
 
 
 def _identity(params: t.Mapping[str, t.Any]) -> Identity:
+    """Return the option ``identity``, by which the cluster's backups are recognized, as an ``Identity``."""
     return Identity(**{name: tuple(values) for name, values in params["identity"].items()})
 
 
 def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
+    """Return access to the cluster's backups in the restic repository. ``limits`` are timeouts for restic."""
     option = f"-e etcd_restore=restic@{'ID' if params.get('moment') is None else 'TIME@ID'}"
     return OwnBackups(_identity(params), params["cluster"], params["restic"], option=option, **limits)
 
 
 def _programs(module: AnsibleModule) -> Programs | None:
-    """The programs of the release; ``None`` if some are missing, which check mode does not install."""
+    """Return the binaries of the release to restore with.
+
+    Returns ``None`` in check mode if etcd, or restic when it is needed, is not installed yet.
+    """
     params = module.params
     try:
         programs = restore.programs_of_release(
@@ -451,7 +478,11 @@ def _programs(module: AnsibleModule) -> Programs | None:
 
 
 def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
-    """Return the IDs with which etcd and etcdutl run. A new host may have neither the service user nor its data."""
+    """Return the UID and GID with which etcd and etcdutl run, or ``None`` if the module is not root.
+
+    The service user is preferred, then the owner of the data directory. A new host may have neither, so the last resort
+    is an unassigned ID.
+    """
     with contextlib.suppress(KeyError):
         ids = owner_of(params).ids()
         if os.geteuid() == 0 and ids[0] != 0:
@@ -460,16 +491,17 @@ def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
 
 
 def _read_former_ids(path: str) -> list[str]:
-    """Read the IDs that were stored next to a snapshot. Return an empty list if there is no such file."""
+    """Read the previous cluster IDs that are stored next to a snapshot. Return an empty list without that file."""
     if not os.path.lexists(path):
         return []
     return t.cast("t.List[str]", json.loads(read_file(path) or b"[]"))
 
 
 def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> None:
-    """Verify that the newest state is in the archive that is growing now.
+    """Check that ``furthest``, the most advanced archived state, is on the timeline that is being archived now.
 
-    :raises Refused: an archive that has ended goes further, as after the member's data was reset to an older copy.
+    :raises Refused: a timeline that has ended goes further, for example because the member's data was reset to an older
+        copy.
     """
     if furthest.time < now - _OUTDATED <= archived_until:
         raise Refused(
@@ -481,7 +513,10 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
 
 
 def verify_age(reached: float, now: float, service: str) -> None:
-    """:raises Refused: the archive does not work any more."""
+    """Check that the WAL archive, which ends at the time ``reached``, is at most a minute behind ``now``.
+
+    :raises Refused: the archive ends earlier, so restoring it would lose writes.
+    """
     if reached < now - _OUTDATED:
         raise Refused(
             f"The log on this host is archived until {moment_text(reached)}, and not until now: later writes would be "
@@ -492,13 +527,16 @@ def verify_age(reached: float, now: float, service: str) -> None:
 
 
 def _connected(programs: Programs, params: t.Mapping[str, t.Any]) -> Programs:
-    """Programs that connect to the member on this host."""
+    """Return the same binaries, with the etcdctl settings and the login for the member on this host."""
     login = {"ETCDCTL_USER": params["user"], "ETCDCTL_PASSWORD": params["password"]} if params["user"] else {}
     return Programs(programs.directory, {**programs_of(params["config_dir"]).connection, **login})
 
 
 def _handed_over(source: str, directory: str) -> Result:
-    """Copy a snapshot to the connecting user, with the IDs of its cluster if they are known."""
+    """Copy a snapshot into the connecting user's ``directory``, and return the module's result.
+
+    The file with the cluster IDs of the snapshot is copied too, if it exists.
+    """
     (name,) = restore.hand_over([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, FILE))
     ids = restore.hand_over([f"{source}{_IDS}"], directory) if os.path.exists(f"{source}{_IDS}") else []
@@ -506,16 +544,22 @@ def _handed_over(source: str, directory: str) -> Result:
 
 
 def _remove(kept: str) -> None:
+    """Remove a kept snapshot and the file with its cluster IDs, if they exist."""
     for path in (kept, f"{kept}{_IDS}"):
         remove_file(path)
 
 
 def prepared(module: AnsibleModule) -> Result:
+    """Restore the snapshot into a staging directory next to the data directory, and return the module's result.
+
+    Implements ``state=prepared``. With the option ``size``, only check the free space. In check mode, the staging
+    directory is removed again.
+    """
     params = module.params
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
     kept = restore.kept_snapshot(data_dir)
     if not params["keep"]:
-        _remove(kept)  # a killed run has left it
+        _remove(kept)  # a killed run may have left this file behind
     ids_file = f"{kept}{_IDS}" if params["keep"] else params["former_ids_file"] or ""
     former_ids = (*params["former_ids"], *_read_former_ids(ids_file))
     owner = owner_of(params)
@@ -528,7 +572,8 @@ def prepared(module: AnsibleModule) -> Result:
     if params["size"] is not None:
         restore.verify_space(data_dir, params["size"])
     snapshot = kept if params["keep"] else params["snapshot"]
-    is_missing = module.check_mode and params["keep"] and not os.path.exists(kept)  # as programs were, to make it
+    # In check mode, state=provided builds no snapshot if the binaries are not installed yet.
+    is_missing = module.check_mode and params["keep"] and not os.path.exists(kept)
     if programs is None or params["size"] is not None or is_missing:
         return result
     if not params["initial_cluster"] or not params["token"]:
@@ -550,6 +595,10 @@ def prepared(module: AnsibleModule) -> Result:
 
 
 def placed(module: AnsibleModule) -> Result:
+    """Stop the server, move its data aside, move the staged data into place, and return the module's result.
+
+    Implements ``state=placed``. First waits for a limited time until the members in ``stop_after`` have stopped.
+    """
     params = module.params
     if module.check_mode:
         return {"changed": True, "actions": [f"restore {params['data_dir']}"]}
@@ -563,6 +612,12 @@ def placed(module: AnsibleModule) -> Result:
 
 
 def verified(module: AnsibleModule) -> Result:
+    """Check that the restored cluster accepts writes and that its members have the same data. Return the result.
+
+    Implements ``state=verified``.
+
+    :raises Refused: the restored cluster rejects the login, because the users were restored too.
+    """
     if module.check_mode:
         return {"changed": False, "actions": []}
     params = module.params
@@ -578,7 +633,10 @@ def verified(module: AnsibleModule) -> Result:
 
 
 def locked(module: AnsibleModule) -> t.ContextManager[None]:
-    """Wait for a run that was killed: its module continues on this host, and has the same directories."""
+    """Return a context manager that holds the lock of the instance.
+
+    The module of a killed run continues on this host and uses the same directories, so a new run has to wait for it.
+    """
     return Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode)
 
 
@@ -591,6 +649,7 @@ STATES: dict[str, t.Callable[[AnsibleModule], Result]] = {
 
 
 def act(module: AnsibleModule) -> Result:
+    """Run the restore step that ``state`` selects, and return the module's result."""
     if module.params["state"] == "listed":
         return looked_up(module)
     with locked(module):

@@ -201,7 +201,6 @@ from ..module_utils._module_support.argspec import (
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     own = {
         "snapshot": {"type": "path"},
         "discard": {"type": "bool", "default": False},
@@ -217,9 +216,12 @@ def argument_spec() -> ArgumentSpec:
 
 @contextlib.contextmanager
 def snapshot_for(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
-    """The path of the snapshot. That of a moment only exists meanwhile.
+    """Yield the path of the snapshot from which the keys are read.
 
-    :raises SnapshotError: the moment cannot be restored.
+    With the option ``moment``, the snapshot is a temporary file that is built from the WAL archive. With ``discard``,
+    the file in the option ``snapshot`` is removed on exit.
+
+    :raises SnapshotError: the point in time cannot be restored.
     """
     if params["snapshot"]:
         try:
@@ -240,7 +242,7 @@ def snapshot_for(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[s
 
 
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> Restored:
-    """Write the keys according to the options."""
+    """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed."""
     prefixes = distinct(params["prefixes"])
     with snapshot_for(params, run) as snapshot, database_in(snapshot) as database, connected(
         params["endpoints"], connection_of(params), params["transport"]
@@ -250,7 +252,7 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
 
 
 def diff(restored: Restored) -> dict[str, str]:
-    """The first names before and after. Values may be secrets."""
+    """Build a diff of the first changed key names. The diff contains no values, because values may be secrets."""
     before = {**dict.fromkeys(restored.deleted.names, ""), **dict.fromkeys(restored.updated.names, ": another value")}
     after = {
         **dict.fromkeys(restored.created.names, ""),
@@ -264,6 +266,7 @@ def diff(restored: Restored) -> dict[str, str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Restore the keys, and return the module's result with a summary in ``msg``."""
     restored = restore(module.params, module.run_command, check_mode=module.check_mode)
     text = text_of(restored, check_mode=module.check_mode)
     return {"changed": restored.changed, "msg": text, "diff": diff(restored), **dataclasses.asdict(restored)}

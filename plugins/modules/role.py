@@ -112,9 +112,9 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, 
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Make the role as desired; gives the module's result with its ``diff``.
+    """Create, update or remove the etcd role, and return the module's result with its ``diff``.
 
-    :raises QuorumError: a range of keys cannot be used, or etcd did not serve.
+    :raises QuorumError: a key range is invalid, or a request to etcd failed.
     """
     name, permissions = params["name"], params["permissions"]
     wanted = parse_permissions(permissions or {})
@@ -134,6 +134,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Connect to etcd, converge the role, and return the module's result."""
     with accounts_of(module.params, connection_of(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 

@@ -433,7 +433,7 @@ from ..module_utils._rollout.update import ServerUpdate
 
 
 def server_spec() -> ArgumentSpec:
-    """The options of this module."""
+    """Return the module's argument specification."""
     own = {
         "state": {
             "type": "str",
@@ -489,9 +489,9 @@ def server_spec() -> ArgumentSpec:
 
 
 def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
-    """The update that the options describe.
+    """Build the update request from the module's options.
 
-    :raises InvalidInput: a value was derived from results in which Ansible has masked a password.
+    :raises InvalidInput: ``bootstrap_environment`` was derived from a result in which Ansible has masked a password.
     """
     bootstrap = params["bootstrap_environment"]
     hidden = sorted(key for key, value in (bootstrap or {}).items() if hides(str(value)))
@@ -516,10 +516,12 @@ def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
 
 
 def context_of(module: AnsibleModule) -> Context:
+    """Build the update context, which gives access to the instance's service, files and cluster."""
     return build_context(module.params, module.run_command, connection_of(module.params), check_mode=module.check_mode)
 
 
 def result_of(update_result: UpdateResult) -> dict[str, t.Any]:
+    """Build the module's result, including its ``diff``, from the result of the update."""
     shared = ("changed", "actions", "member_id", "pid", "waiting", "progress", "downtime", "notes", "warnings")
     before, after = update_result.before, update_result.after
     return {
@@ -530,12 +532,14 @@ def result_of(update_result: UpdateResult) -> dict[str, t.Any]:
 
 
 def _text(value: t.Any) -> str:
+    """Format a value as lines for the diff. A dict becomes sorted ``KEY=VALUE`` lines, and ``None`` an empty string."""
     if isinstance(value, dict):
         return "".join(f"{key}={value[key]}\n" for key in sorted(value))
     return f"{value}".rstrip("\n") + "\n" if value else ""
 
 
 def update(module: AnsibleModule) -> UpdateResult:
+    """Correct unsafe paths and bring the server to the requested state, while holding the instance's lock."""
     context = context_of(module)
 
     def correct_and_update() -> UpdateResult:
@@ -548,7 +552,11 @@ def update(module: AnsibleModule) -> UpdateResult:
 
 
 def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
-    """Protect the paths of the instance from other users, before the update acts on anything in them."""
+    """Protect the instance's paths from changes by other users, and return the actions taken.
+
+    This runs before the update uses anything in these paths. It does nothing for the states that only stop or start the
+    server, or for an instance that the collection has not set up and is not going to start.
+    """
     params, files = module.params, context.files
     paths = InstancePaths(params["config_dir"], params["owner"])
     if params["state"] == "started":
@@ -565,11 +573,11 @@ def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
 
 
 def _refuse_foreign_directories(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
-    """Verify that the directories outside ``data_dir`` belong to the service user.
+    """Check that each of ``directories`` that is outside ``data_dir`` belongs to the service user.
 
-    Their names come from the environment of the server's process, which a compromised server can change.
+    The paths come from the environment of the server's process, which a compromised server can change.
 
-    :raises Refused: a directory belongs to someone else.
+    :raises Refused: a directory belongs to another user.
     """
     for directory in directories:
         is_configured = is_below(os.path.normpath(directory), os.path.normpath(data_dir))
@@ -585,6 +593,10 @@ def _refuse_foreign_directories(directories: t.Iterable[str], data_dir: str, own
 
 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
+    """Carry out the operation that ``state`` selects, and return its result.
+
+    :raises Refused: with ``state=absent``, the data has changed since the plan was made.
+    """
     params = module.params
     if params["state"] == "started":
         request = request_of(params)
@@ -602,7 +614,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     if params["state"] == "unadopted":
         limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime")}
         returned = Handover(context, **limits, check_mode=module.check_mode).run()
-        if returned.changed or not context.files.is_managed():  # a killed run may have left it
+        if returned.changed or not context.files.is_managed():  # a killed run may have left the timer behind
             schedule = Schedule(params["service"], params["config_dir"], module.run_command)
             returned.actions += schedule.remove(check_mode=module.check_mode)
         return returned
@@ -612,7 +624,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     data_dir, wal_dir = places_of_data(instance_of(params), context.service, written, process)
     data = context.data(data_dir, wal_dir)
     grown = params["last_index"] is not None and (data.last_index or 0) > params["last_index"]
-    if not data.initialised and params["member_id"]:  # a person has moved it to the desired directory
+    if not data.initialised and params["member_id"]:  # the data may have been moved to data_dir by hand
         moved = context.data(params["data_dir"], None)
         data = moved if moved.member_id == params["member_id"] else data
     replaced = bool(params["member_id"] and data.member_id) and data.member_id != params["member_id"]
@@ -620,7 +632,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         raise Refused(
             f"{data.path} has been written to since the plan was made. Nothing was changed.", remedy="Run again."
         )
-    # The whole directory of the instance, if the data is in a subdirectory.
+    # If the data is in a subdirectory of data_dir, decommission all of data_dir.
     inside = data.path.startswith(params["data_dir"].rstrip("/") + "/")
     directories = [params["data_dir"] if inside else data.path] if data.state not in ("absent", "empty") else []
     if wal_dir and data.initialised:
@@ -652,6 +664,7 @@ def _copies_data(module: AnsibleModule) -> bool:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Update the server, and return the module's result. A long copy of its data continues in the background."""
     params = module.params
     check_waits(params, "gate_timeout", "start_timeout")
 

@@ -1279,6 +1279,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Observe the etcd instance on this host, and return the observed state as the module's result."""
     params, run = module.params, module.run_command
     instance = instance_of(params)
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
@@ -1312,7 +1313,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         warnings.append(f"The backups on {observed.system.hostname} are unknown: {observed.backup.problem}")
     missing = False
     if params["python_requirements"] is not None:
-        from ..module_utils._client.grpc import is_installed  # few hosts need to compile it
+        from ..module_utils._client.grpc import is_installed  # imported late: few hosts need it
 
         missing = not is_installed(params["python_requirements"])
     server = encode(observed)

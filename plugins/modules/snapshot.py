@@ -223,7 +223,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, c
 
 
 def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:
-    """Add a snapshot of a moment to those in the directory."""
+    """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it."""
     name = f"{plain_name(cluster)}-{stamp_of(moment)}-moment.db"
     service_user = service_user_of(programs.owner)
     with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
@@ -234,7 +234,11 @@ def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -
 
 
 def run(module: AnsibleModule) -> dict[str, t.Any]:
-    """Take the snapshot, and store and copy it according to the options."""
+    """Take a snapshot, or build it from the WAL archive, and return the module's result.
+
+    Depending on the options, also remove old snapshots, store the snapshot in a restic repository, write its metrics,
+    and copy it for the controller to fetch. If restic fails, the result is marked as failed.
+    """
     params = module.params
     try:
         keep = seconds_of(params["keep"]) if params["keep"] else 0

@@ -83,9 +83,12 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def listed(path: str, cluster: str) -> list[dict[str, t.Any]]:
-    """The snapshots in a directory, or the one in a file.
+    """Return the metadata of the snapshots in the directory ``path``, or of the single snapshot file ``path``.
 
-    :raises InvalidInput: there is no such file or directory.
+    In a directory, a non-empty ``cluster`` selects the snapshots of that cluster. For a single file without metadata,
+    only the path, size and modification time are returned.
+
+    :raises InvalidInput: the path does not exist or cannot be read.
     """
     if os.path.isdir(path):
         return [dataclasses.asdict(snapshot) for snapshot in snapshots(path, cluster)]
@@ -102,7 +105,10 @@ def listed(path: str, cluster: str) -> list[dict[str, t.Any]]:
 
 
 def restorable_moments(path: str, cluster: str) -> list[dict[str, t.Any]]:
-    """The spans of time in which any moment of the clusters with this name can be restored."""
+    """Return the time ranges that point-in-time recovery can restore, for each cluster with this name.
+
+    The list is empty if ``cluster`` is empty or ``path`` is not a directory.
+    """
     return [
         {"since": since, "until": until, "cluster_id": kept.ids[0]}
         for kept in (kept_clusters(path, cluster) if cluster and os.path.isdir(path) else ())
@@ -111,6 +117,10 @@ def restorable_moments(path: str, cluster: str) -> list[dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """List the snapshots, verify their checksums if requested, and return the module's result.
+
+    :raises DataError: a snapshot is damaged.
+    """
     path, cluster = module.params["path"], module.params["cluster"]
     listed_snapshots = listed(path, cluster)
     result = {"snapshots": listed_snapshots, "moments": restorable_moments(path, cluster)}

@@ -321,7 +321,7 @@ PAUSE = 0.5
 
 
 def expected_of(params: t.Mapping[str, t.Any]) -> list[Expected]:
-    """The expected members."""
+    """Convert the option ``expected`` to a list of expected members."""
     return [
         fill(
             Expected,
@@ -334,9 +334,12 @@ def expected_of(params: t.Mapping[str, t.Any]) -> list[Expected]:
 
 
 def own_of(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> AdvertisedHost | None:
-    """The URL of the member on this host, resolved like the records: a container may resolve it differently.
+    """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
 
-    :raises InvalidInput: it is not a valid peer URL.
+    If the URL's host is the target of a record, that target's addresses are used, because a container may resolve the
+    name differently. Otherwise, the system resolver is asked.
+
+    :raises InvalidInput: ``own_url`` is not a valid peer URL.
     """
     url = params["own_url"]
     if not url:
@@ -350,7 +353,7 @@ def own_of(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> Advertise
 
 
 def result_of(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
-    """The module's result."""
+    """Build the module's result from the observed records and the verdict on them."""
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
         host = resolved.host
@@ -375,9 +378,9 @@ def result_of(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
 
 
 def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
-    """Check the records until there are no problems.
+    """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
 
-    :raises QuorumError: there are still problems after ``wait_timeout``; ``details`` has the last result.
+    :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
     result = look_until(observe_once, lambda seen: seen["ok"], wait_timeout, PAUSE)
     if not result["ok"]:
@@ -390,6 +393,7 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Query and verify the SRV records, wait for correct records if requested, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     check_timeout(params["timeout"])

@@ -94,6 +94,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Promote the members in ``coming``, remove the members in ``leaving``, and return the module's result."""
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])

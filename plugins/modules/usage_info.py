@@ -171,12 +171,14 @@ Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
-    """The module's options."""
     return ArgumentSpec({"snapshot": {"type": "path"}}, connection_spec())
 
 
 def usage_of_snapshot(path: str) -> Result:
-    """:raises QuorumError: it is damaged, or cannot be read."""
+    """Return the module's result for a snapshot file, including the space that old revisions use.
+
+    :raises QuorumError: the snapshot is damaged or cannot be read.
+    """
     with database_in(path) as database:
         summary = Summary(of_revisions(by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))
@@ -185,7 +187,10 @@ def usage_of_snapshot(path: str) -> Result:
 
 
 def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
-    """:raises ClientError: no server can return its keys."""
+    """Return the module's result for a running cluster, by reading all current keys from one member.
+
+    :raises ClientError: no server can return its keys.
+    """
     client = _least_busy(clients)
     status = client.status()
     read = at_one_revision([client], serializable=True)
@@ -195,9 +200,9 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
 
 
 def _least_busy(clients: t.Sequence[Client]) -> Client:
-    """A follower if there is one.
+    """Return the client of a healthy follower, or of the leader if no follower is healthy. Learners are never used.
 
-    :raises Unavailable: no server is healthy.
+    :raises Unavailable: no voter is healthy.
     """
     healthy = []
     for client, observed in zip(clients, check_endpoints(clients)):
@@ -210,6 +215,8 @@ def _least_busy(clients: t.Sequence[Client]) -> Client:
 
 
 def _result(summary: Summary, leases: int, size: int, free: int, *, without: t.Collection[str]) -> Result:
+    """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``."""
+
     def shown(usage: Usage) -> Result:
         return {name: value for name, value in dataclasses.asdict(usage).items() if name not in without}
 
@@ -225,6 +232,7 @@ def _result(summary: Summary, leases: int, size: int, free: int, *, without: t.C
 
 
 def act(module: AnsibleModule) -> Result:
+    """Return the space usage of the snapshot if the option ``snapshot`` is set, and otherwise of the cluster."""
     params = module.params
     if params["snapshot"]:
         return usage_of_snapshot(params["snapshot"])

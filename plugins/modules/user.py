@@ -129,16 +129,20 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, 
 
 
 def login_of(params: t.Mapping[str, t.Any]) -> Connection:
-    """How the module logs in. A user that changes its own password may have the new one already."""
+    """Return the connection settings with the module's login.
+
+    If the module changes the password of the user that it logs in as, the new password is also tried, because an
+    earlier run may already have set it.
+    """
     user, password = params["login_user"], params["login_password"]
     new_password = params["password"] if user == params["name"] else None
     return connection_of({**params, "user": user, "password": password, "new_password": new_password})
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Make the user as desired; gives the module's result with its ``diff``.
+    """Create, update or remove the etcd user, and return the module's result with its ``diff``.
 
-    :raises QuorumError: the options contradict each other, or etcd did not serve.
+    :raises QuorumError: the options contradict each other, or a request to etcd failed.
     """
     name, password = params["name"], params["password"]
     if password == "":
@@ -166,6 +170,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
+    """Connect to etcd, converge the user, and return the module's result."""
     with accounts_of(module.params, login_of(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 

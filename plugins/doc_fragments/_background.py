@@ -14,14 +14,15 @@ class ModuleDocFragment:
 options:
   return_after:
     description:
-      - Seconds after which the module returns although its work is not done. That goes on in the background, and the
-        next call with the returned O(job) waits for it.
-      - Tasks need not set this. They wait until the work is done, and show how far it is.
+      - The number of seconds after which the module returns even if its work is not finished. The work continues in the
+        background, and the next call with the returned O(job) waits for it.
+      - You do not need to set this option. By default, the task waits until the work is finished and shows its
+        progress.
     type: float
     default: 0
     version_added: 1.1.0
   job:
-    description: The work to wait for, as returned by the call that has begun it.
+    description: The ID of the background job to wait for, as returned by the call that started the job.
     type: str
     version_added: 1.1.0
 """

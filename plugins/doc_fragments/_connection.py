@@ -14,27 +14,29 @@ class ModuleDocFragment:
 options:
   endpoints:
     description:
-      - Client URLs of servers of the cluster.
-      - As for C(etcdctl), V(HOST:PORT) is also valid. It uses TLS if O(ca_path) or O(client_cert) is set.
-      - If not set, the environment variable E(ETCDCTL_ENDPOINTS) is used, a comma-separated list.
+      - The client URLs of one or more members of the cluster.
+      - As with C(etcdctl), V(HOST:PORT) is also accepted. Such an endpoint uses TLS if O(ca_path) or O(client_cert) is
+        set.
+      - If not set, the comma-separated list in the environment variable E(ETCDCTL_ENDPOINTS) is used.
     type: list
     elements: str
     default:
       - http://127.0.0.1:2379
   ca_path:
     description:
-      - Path to a PEM file with the certificate authorities to trust. Defaults to those of the system.
+      - Path to a PEM file with the CA certificates to trust. Defaults to the CA certificates of the system.
       - If not set, the environment variable E(ETCDCTL_CACERT) is used.
     type: path
   client_cert:
     description:
       - Path to the client certificate in PEM format. The file may also contain the key.
       - If not set, the environment variable E(ETCDCTL_CERT) is used.
-      - If authentication is enabled, a certificate with a common name only works over gRPC, as the user of that name.
+      - If authentication is enabled, a certificate that has a common name (CN) only works over gRPC. The module then
+        acts as the etcd user with that name.
     type: path
   client_key:
     description:
-      - Path to the unencrypted key of O(client_cert) in PEM format. Requires O(client_cert).
+      - Path to the unencrypted private key of O(client_cert) in PEM format. Requires O(client_cert).
       - If not set, the environment variable E(ETCDCTL_KEY) is used.
     type: path
   validate_certs:
@@ -47,13 +49,13 @@ options:
       - If set, servers of other clusters are never changed, and their members and keys are ignored.
     type: str
   timeout:
-    description: Timeout of a request, in seconds.
+    description: The timeout for each request, in seconds.
     type: float
     default: 5
   transport:
     description:
-      - The protocol for etcd's API. V(gateway) is HTTP with JSON and has no requirements. V(grpc) requires the Python
-        library etcd3 on the host.
+      - The protocol for etcd's API. V(gateway) uses etcd's JSON gateway over HTTP, and needs no additional library.
+        V(grpc) requires the Python library C(etcd3) on the host.
       - V(auto) uses the gateway, and falls back to gRPC if a server's gateway is disabled (C(enable-grpc-gateway)),
         rejects the client certificate because of its common name, or cannot connect to its own server.
     type: str

@@ -20,9 +20,9 @@ options:
     default: etcd
   deployment:
     description:
-      - How the server is run. V(systemd) is a systemd unit.
-      - V(docker) and V(podman) are a systemd unit that runs a container.
-      - V(procfile) is a Procfile entry that is run by a Procfile runner, without root.
+      - How the server runs. V(systemd) runs the etcd binary in a systemd unit.
+      - V(docker) and V(podman) run a container in a systemd unit.
+      - V(procfile) runs a Procfile entry with a Procfile runner, and does not need root.
     type: str
     choices:
       - systemd
@@ -31,28 +31,31 @@ options:
       - procfile
     default: systemd
   config_dir:
-    description: The directory with the environment files and the link to the release.
+    description: The directory that contains the environment files of the server and the symbolic link to its release.
     type: path
     default: /etc/etcd
   data_dir:
-    description: The data directory. That of a running server, or else in its C(etcd.env), takes precedence.
+    description:
+      - The data directory.
+      - If the server is running, its actual data directory takes precedence. Otherwise, the data directory in its
+        C(etcd.env) takes precedence.
     type: path
     default: /var/lib/etcd
   former_data_dir:
     description:
-      - Where a server in a container that another tool runs has its data, if O(data_dir) is where it is to move.
+      - The current data directory of an unmanaged server in a container, if its data is to be moved to O(data_dir).
     type: path
     version_added: 1.1.0
   release_dir:
     description:
       - The directory with one subdirectory per release.
-      - For V(docker) and V(podman), the repository of the images, such as V(gcr.io/etcd-development/etcd).
+      - For V(docker) and V(podman), the image repository, such as V(gcr.io/etcd-development/etcd).
     type: path
     default: /opt/etcd
   procfile_dir:
     description:
-      - The directory with the C(Procfile). It is the working directory of the servers, and contains their logs in
-        C(log) and the PID files of their runners in C(run).
+      - The directory that contains the C(Procfile). It is the working directory of the servers. Its subdirectory C(log)
+        contains their log files, and C(run) contains the PID files of their runners.
       - Required if O(deployment=procfile).
     type: path
   procfile_runner:
@@ -60,13 +63,16 @@ options:
     type: str
     default: honcho
   owner:
-    description: The system user of the server. Not used for a Procfile, whose servers run as the user that starts them.
+    description:
+      - The system user that the server runs as.
+      - Ignored for a Procfile, whose servers run as the user that starts them.
     type: str
     default: etcd
   parsed_config_files:
     description:
-      - The settings of etcd's configuration files, which the controller parses for a host without PyYAML.
-      - The action plugin sets this option, except in a task with C(async). Tasks need not set it.
+      - The parsed content of etcd's configuration files. The controller parses these files for a host that lacks
+        PyYAML.
+      - The action plugin sets this option, except in a task with C(async). You do not need to set it.
     type: str
     version_added: 1.1.0
 """

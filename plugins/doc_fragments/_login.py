@@ -14,8 +14,8 @@ class ModuleDocFragment:
 options:
   login_user:
     description:
-      - The etcd user, if authentication is enabled. It needs the role V(root).
-      - Use this name and O(login_password) in C(module_defaults) for the action group.
+      - The etcd user to log in as, if authentication is enabled. The user needs the role V(root).
+      - In C(module_defaults) for the action group, use the option names O(login_user) and O(login_password).
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
         C(name:password).
     type: str

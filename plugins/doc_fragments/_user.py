@@ -14,7 +14,8 @@ class ModuleDocFragment:
 options:
   user:
     description:
-      - The etcd user, if authentication is enabled. Changes of members and maintenance need the role V(root).
+      - The etcd user to log in as, if authentication is enabled. Membership changes and maintenance require the role
+        V(root).
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
         C(name:password).
     type: str
@@ -30,7 +31,7 @@ options:
   new_password:
     description:
       - A second password of O(user), which is tried if etcd rejects O(password).
-      - Use it while the password is being changed, when either password may be the valid one.
+      - Use this option during a password change, when either password may be the valid one.
     type: str
     version_added: 1.1.0
 """

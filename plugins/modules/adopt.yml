@@ -4,12 +4,14 @@
 ---
 DOCUMENTATION:
   module: adopt
-  short_description: Write an inventory of running clusters
+  short_description: Write an inventory for running clusters
   version_added: 1.0.0
   description:
-    - Describes the clusters that M(quorum.etcd.server_info) has observed on the hosts of the play, and writes an
-      inventory with which the role leaves them as they are. An existing file is never overwritten.
-    - Part of the entry point C(adopt) of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - Writes an inventory that describes the clusters that M(quorum.etcd.server_info) has observed on the hosts of the
+      play. With this inventory, the role keeps the clusters as they are.
+    - An existing file is never overwritten.
+    - This module is part of the entry point C(adopt) of the role P(quorum.etcd.etcd#role), and is not meant to be used
+      without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
   attributes:
@@ -21,10 +23,10 @@ DOCUMENTATION:
       support: full
   options:
     path:
-      description: The file on the controller, by default C(inventory.yml) beside the present inventory.
+      description: The file to write on the controller. Defaults to C(inventory.yml) next to the current inventory.
       type: str
     user:
-      description: The etcd user with which the servers were read, if they need one.
+      description: The etcd user with which the servers were observed, if they require authentication.
       type: str
       default: ""
   author:
@@ -36,17 +38,17 @@ EXAMPLES: |
     quorum.etcd.adopt:
 RETURN:
   msg:
-    description: What was written, and the next command.
+    description: A summary of what was written, and the command to run next.
     returned: success
     type: str
     sample: "inventory.yml: written"
   path:
-    description: The file.
+    description: The path of the inventory file.
     returned: success
     type: str
     sample: /srv/etcd/inventory.yml
   inventory:
-    description: Its content.
+    description: The content of the inventory file.
     returned: success
     type: str
     sample: "etcd:\n  hosts:\n    etcd1: {ansible_host: 192.0.2.11}\n"

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: auth
-short_description: Enable or disable the authentication of a cluster
+short_description: Enable or disable authentication in an etcd cluster
 version_added: 0.1.0
 description:
-  - Enables or disables a cluster's authentication, and manages any number of users in the same call.
-  - To enable it, the module creates the role and the user V(root) with O(password), and logs in. If it is interrupted,
-    run it again.
+  - Enables or disables authentication (RBAC) in a cluster, and manages any number of users in the same task.
+  - To enable authentication, the module creates the role V(root) and the user V(root) with O(password), and then logs
+    in as that user.
+  - If the module is interrupted, run it again.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -29,59 +30,64 @@ attributes:
   idempotent:
     support: partial
     details:
-      - While authentication is off, etcd compares no passwords, and O(new_password) is set each time.
+      - While authentication is disabled, etcd cannot check passwords, so O(new_password) is set in every run.
 options:
   state:
-    description: Whether authentication is on. Where it is not set, it stays as it is.
+    description: Whether authentication is enabled. If not set, the current state is kept.
     type: str
     choices:
       - enabled
       - disabled
   user:
     description:
-      - The user to log in as. Where only O(password) is set, it is V(root), as it must be to enable authentication.
-      - Where it is not set, the name in the environment variable E(ETCDCTL_USER) is used, which may look like
+      - The user to log in as. Defaults to V(root) if only O(password) is set. Only V(root) can enable authentication.
+      - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
         C(name:password).
     type: str
     aliases:
       - login_user
   new_password:
-    description: The password that O(user) gets instead of O(password). It is changed last.
+    description:
+      - A new password for O(user), which replaces O(password). The module sets it after it has changed the O(users).
     type: str
   users:
     description:
-      - Users, each with its permissions. The role of the same name holds them, and is the only role of the user.
-      - Users that are not listed stay as they are.
-      - While authentication is off, etcd compares no passwords, and those of users that exist stay as they are.
+      - The users to manage, with their permissions. Each user has exactly one role, which has the same name as the user
+        and holds these permissions.
+      - Users that are not listed are not changed.
+      - While authentication is disabled, etcd cannot check passwords, so the passwords of existing users are not
+        changed.
     type: list
     elements: dict
     default: []
     suboptions:
       name:
-        description: The user. V(root) is not one of them.
+        description: The name of the user. It must not be V(root).
         type: str
         required: true
       password:
-        description: Its password. Required unless O(users[].certificate=true).
+        description: The password of the user. Required unless O(users[].certificate=true).
         type: str
       certificate:
-        description: Whether it logs in by a client certificate with its name instead, over gRPC.
+        description:
+          - Whether the user logs in with a client certificate instead of a password. The common name of the certificate
+            must be the name of the user, and the client must use gRPC.
         type: bool
         default: false
       read:
-        description: Keys that it may read, as in O(quorum.etcd.role#module:permissions).
+        description: The keys that the user may read, in the format of O(quorum.etcd.role#module:permissions).
         type: list
         elements: str
       write:
-        description: Keys that it may write and delete.
+        description: The keys that the user may write and delete.
         type: list
         elements: str
       readwrite:
-        description: Keys that it may read, write and delete.
+        description: The keys that the user may read, write and delete.
         type: list
         elements: str
       state:
-        description: Whether the user exists. The role of the same name is removed with it.
+        description: Whether the user should exist. V(absent) also removes the role of the same name.
         type: str
         choices:
           - present
@@ -120,12 +126,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 enabled:
-  description: Whether authentication is on now, or would be in check mode.
+  description: Whether authentication is now enabled, or in check mode would be enabled.
   returned: success
   type: bool
   sample: true
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Set password.

@@ -8,14 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_schedule
-short_description: Take snapshots regularly, and archive the log
+short_description: Schedule snapshots and archive the WAL
 version_added: 0.1.0
 description:
-  - Writes a timer on the host of a member, which takes proven snapshots as M(quorum.etcd.snapshot) does, and a service
-    that archives the member's log. With both, any moment can be restored.
-  - Run it on the hosts of all members. In each period, one of them takes the snapshot.
-  - Without O(every), timer and service are removed. Snapshots are never removed by that.
-  - The role P(quorum.etcd.etcd#role) does this with its variable O(quorum.etcd.etcd#role:main:etcd_backup_every).
+  - Installs a systemd timer and a service on the host of a member. The timer takes verified snapshots, as
+    M(quorum.etcd.snapshot) does. The service archives the member's write-ahead log (WAL). Together, they allow
+    point-in-time recovery.
+  - Run the module on the hosts of all members. In each interval, one of the hosts takes the snapshot.
+  - If O(every) is not set, the timer and the service are removed. Existing snapshots are kept.
+  - The role P(quorum.etcd.etcd#role) calls this module for its variable
+    O(quorum.etcd.etcd#role:main:etcd_backup_every).
 extends_documentation_fragment:
   - quorum.etcd._attributes
 attributes:
@@ -29,105 +31,113 @@ attributes:
     support: full
 options:
   service:
-    description: The service of the server. The timer is called SERVICE-backup, and must not belong to another tool.
+    description:
+      - The name of the server's service.
+      - The timer is named C(SERVICE-backup). Another tool must not have a timer of that name.
     type: str
     required: true
   config_dir:
     description:
-      - The directory of the instance, if the role P(quorum.etcd.etcd#role) has set it up. Otherwise an existing one for
-        the files of the timer.
+      - The configuration directory of the instance, if the role P(quorum.etcd.etcd#role) has set up the server.
+        Otherwise, any existing directory in which the module can store the configuration of the timer.
     type: path
     required: true
   release_dir:
-    description: The directory in which the host tool is installed, which timer and service run.
+    description: The directory in which the host tool is installed. The timer and the service run this Python zipapp.
     type: path
     default: /opt/etcd
     version_added: 1.1.0
   owner:
     description:
-      - The system user of the server. If O(config_dir) or O(release_dir) belongs to this user, it is given to root.
+      - The system user of the server. If O(config_dir) or O(release_dir) belongs to this user, its owner is changed to
+        root.
       - The module fails if another user can write to these directories, because root runs code from them.
     type: str
     default: etcd
     version_added: 1.1.0
   host_tool:
-    description: The host tool in Base64. The action plugin sets this option. Tasks need not set it.
+    description: The host tool, encoded in Base64. The action plugin sets this option. You do not need to set it.
     type: str
     version_added: 1.1.0
   every:
-    description: How often a snapshot is taken, such as V(15m), V(1h) or V(1d).
+    description: The interval between snapshots, such as V(15m), V(1h) or V(1d).
     type: str
     version_added: 1.1.0
   log_every:
-    description: How often the log is written to O(path). With V(0), it is not archived.
+    description: The interval at which new WAL entries are archived in O(path). V(0) disables the WAL archive.
     type: str
     default: 1m
     version_added: 1.1.0
   keep:
-    description: How long snapshots and the log are kept. The newest ones always are.
+    description: How long snapshots and the WAL archive are kept. The newest backups are always kept.
     type: str
     default: 7d
     version_added: 1.1.0
   path:
     description:
-      - The directory for snapshots and the log.
-      - If it belongs to O(owner), it is given to root. The module fails if any other user can change it.
+      - The directory for the snapshots and the WAL archive.
+      - If the directory belongs to O(owner), its owner is changed to root. The module fails if any other user can
+        change the directory.
     type: path
     default: /var/backups/etcd
     version_added: 1.1.0
   cluster:
-    description: The name of the cluster. It becomes part of the files' names.
+    description: The name of the cluster, which becomes part of the file names.
     type: str
     default: etcd
     version_added: 1.1.0
   metrics_dir:
-    description: The directory of node_exporter's textfile collector, for metrics.
+    description: The directory of node_exporter's textfile collector, to which the backup metrics are written.
     type: path
     default: /var/lib/prometheus/node-exporter
     version_added: 1.1.0
   restic:
-    description: As O(quorum.etcd.snapshot#module:restic). The log is stored, too.
+    description:
+      - The environment variables of a restic repository, see O(quorum.etcd.snapshot#module:restic).
+      - The WAL archive is also stored in the repository.
     type: dict
     default: {}
     version_added: 1.1.0
   data_dir:
-    description: The data directory of a server that the role has not set up. It needs O(programs) and O(endpoint), too.
+    description:
+      - The data directory of an unmanaged server, which is a server that the role has not set up.
+      - Requires O(programs) and O(endpoint).
     type: path
     version_added: 1.1.0
   wal_dir:
-    description: The directory of its log, if it is not inside O(data_dir).
+    description: The WAL directory of the unmanaged server, if it is outside O(data_dir).
     type: path
     version_added: 1.1.0
   programs:
-    description: The directory with its C(etcd), C(etcdctl) and C(etcdutl).
+    description: The directory with the binaries C(etcd), C(etcdctl) and C(etcdutl) of the unmanaged server.
     type: path
     version_added: 1.1.0
   endpoint:
-    description: Its client URL.
+    description: The client URL of the unmanaged server.
     type: str
     version_added: 1.1.0
   ca_path:
-    description: The certificates of the authorities that it is verified with.
+    description: Path to the CA certificates with which the certificate of the unmanaged server is validated.
     type: path
     version_added: 1.1.0
   client_cert:
-    description: The client certificate to connect with.
+    description: Path to the client certificate with which to connect to the unmanaged server.
     type: path
     version_added: 1.1.0
   client_key:
-    description: The key of O(client_cert).
+    description: Path to the private key of O(client_cert).
     type: path
     version_added: 1.1.0
   user:
-    description: The user to log in as, who needs the role C(root).
+    description: The etcd user to log in as. The user needs the role C(root).
     type: str
     version_added: 1.1.0
   password:
-    description: The user's password.
+    description: The password of O(user).
     type: str
     version_added: 1.1.0
   files:
-    description: Only for the role. The files of the timer, by their purpose.
+    description: The content of the files to install for the timer, keyed by their purpose. For internal use only.
     type: dict
     default: {}
 author:
@@ -138,7 +148,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Take a snapshot each hour of a server that the role has not set up, and archive its log
+- name: Take hourly snapshots of an unmanaged server, and archive its WAL
   quorum.etcd.backup_schedule:
     service: etcd
     config_dir: /etc/etcd-backup
@@ -147,7 +157,7 @@ EXAMPLES = r"""
     programs: /usr/bin
     endpoint: http://127.0.0.1:2379
 
-- name: Take no more snapshots
+- name: Remove the backup schedule
   quorum.etcd.backup_schedule:
     service: etcd
     config_dir: /etc/etcd-backup
@@ -155,7 +165,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was done.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str

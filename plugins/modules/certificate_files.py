@@ -14,17 +14,18 @@ description:
   - Creates missing private keys, and returns the public keys. Private keys never leave the host.
   - Installs certificates that were signed elsewhere for these keys.
   - Corrects the owner and the permissions of these files.
-  - As root, follows another user's symbolic link in O(path) only to a directory of that user. If another user can
-    change O(path), an existing private file of someone else is never given to O(owner).
-  - Used by the role P(quorum.etcd.etcd#role) and the module M(quorum.etcd.client_certificate), which sign the
-    certificates with the authorities of a cluster.
+  - When it runs as root, the module follows another user's symbolic link in O(path) only if the link points to a
+    directory of that user. If another user can change O(path), the module never makes O(owner) the owner of an existing
+    private file of someone else.
+  - The role P(quorum.etcd.etcd#role) and the module M(quorum.etcd.client_certificate) use this module, and sign the
+    certificates with the CAs of a cluster.
   - Requires C(openssl) or C(ssh-keygen) on the host.
 extends_documentation_fragment:
   - quorum.etcd._attributes
 attributes:
   check_mode:
     support: full
-    details: Does not return public keys for missing private keys.
+    details: Does not return public keys for private keys that do not exist yet.
   diff_mode:
     support: none
   idempotent:
@@ -35,7 +36,7 @@ options:
     type: path
     required: true
   keys:
-    description: The names of private keys. The key V(server) is the file C(server.key).
+    description: The names of the private keys to create. For example, V(server) creates the file C(server.key).
     type: list
     elements: str
     default: []
@@ -45,7 +46,7 @@ options:
     type: dict
     default: {}
   read:
-    description: The names of certificates to return.
+    description: The names of certificate files whose content is returned in RV(texts).
     type: list
     elements: str
     default: []
@@ -56,14 +57,16 @@ options:
     default: []
   authorities:
     description:
-      - The files with authorities in O(path) when the run was planned. If there are others now, another run has
-        installed them, and O(files) are not installed.
+      - The names of the CA files that were in O(path) when the run was planned.
+      - If O(path) now has additional CA files, another run has installed them. The module then fails without installing
+        O(files).
     type: list
     elements: str
   first:
     description:
-      - Whether there was no server that uses O(path) when the run was planned. If there is one now, another run has
-        started it, and O(files) are not installed.
+      - Whether no server used O(path) when the run was planned.
+      - If V(true) and there is a server now, another run has started it. The module then fails without installing
+        O(files).
     type: bool
     default: false
   owner:
@@ -78,17 +81,18 @@ options:
     default: false
   read_only:
     description:
-      - Whether O(owner) may only read the files, as a member of a cluster does. Root then owns the files, and O(owner)
-        reads the private keys through O(group).
-      - O(path) and its parent are given to root if they belong to O(owner). If any other user can change O(path), the
-        module fails.
+      - Whether O(owner) may only read the files, as is the case for the server of a member. Root then owns the files,
+        and O(owner) reads the private keys through O(group).
+      - If O(path) or its parent belongs to O(owner), its owner is changed to root. The module fails if any other user
+        can change O(path).
       - Has no effect unless the module runs as root.
     type: bool
     default: false
     version_added: 1.1.0
   home:
     description:
-      - If set and O(owner) does not exist, a system user with this home directory is created.
+      - If this option is set and O(owner) does not exist, O(owner) is created as a system user with this home
+        directory.
     type: path
 author:
   - The quorum.etcd authors (@quorum-etcd)
@@ -116,7 +120,7 @@ texts:
   type: dict
   sample: {client.crt: "-----BEGIN CERTIFICATE-----…"}
 actions:
-  description: The actions taken, or in check mode those that would be taken.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: client_certificate
-short_description: Give an application a certificate for an etcd cluster
+short_description: Issue a client certificate for an etcd cluster
 version_added: 0.1.0
 description:
-  - Creates a private key on the host, signs a certificate for it on the controller, and installs it there with the
-    authorities that the application must trust. The private key never leaves the host.
-  - Run it again from time to time. It renews the certificate once half of its three years are over, or if the
-    authority was replaced, and changes nothing else.
-  - The certificate is valid for clients only. Members refuse it at their peer port.
-  - An application that reads its files only when it starts needs a restart after a change, by a handler.
+  - Creates a private key on the host, signs a certificate for the key on the controller, and installs the certificate
+    on the host, together with the CA certificates that the application must trust. The private key never leaves the
+    host.
+  - Run the module regularly. The certificate is valid for three years. The module renews it after half of that time, or
+    if the CA has been replaced, and changes nothing else.
+  - The certificate is only valid for client authentication (mTLS). Members reject it on their peer port.
+  - If the application only reads its certificate at startup, notify a handler that restarts the application.
 extends_documentation_fragment:
   - quorum.etcd._attributes
 attributes:
@@ -24,53 +25,55 @@ attributes:
     support: full
   diff_mode:
     support: full
-    details: Shows the certificates' names and expiry.
+    details: Shows the names and the expiry dates of the certificates.
   idempotent:
     support: full
 options:
   authority:
     description:
-      - The directory on the controller with the authorities of the cluster, its
-        O(quorum.etcd.etcd#role:main:etcd_tls_dir). Required for O(state=present).
-      - If the variable O(quorum.etcd.etcd#role:main:etcd_tls_authorities) is set, the texts in it are used instead.
+      - The directory on the controller that contains the CAs of the cluster, see
+        O(quorum.etcd.etcd#role:main:etcd_tls_dir). Required if O(state=present).
+      - If the variable O(quorum.etcd.etcd#role:main:etcd_tls_authorities) is set, the CAs in that variable are used
+        instead.
     type: str
   path:
     description:
-      - The directory of the files on the host. It is created if it is missing.
-      - A symbolic link that root does not own is followed only to a directory of the link's owner.
+      - The directory for the files on the host. It is created if it does not exist.
+      - A symbolic link that does not belong to root is followed only if it points to a directory of the link's owner.
     type: str
     required: true
   file:
-    description: The name of the certificate and its key, without C(.crt) and C(.key). It may have directories in it.
+    description:
+      - The file name of the certificate and its key, without C(.crt) and C(.key). The name can contain directories.
     type: str
     default: client
   ca_file:
     description:
-      - The name of the file with the authorities that the members' certificates are signed by, the present and the
-        previous one. It may have directories in it.
+      - The name of the file for the CA certificates that sign the members' certificates. The file contains the current
+        and the previous CA. The name can contain directories.
     type: str
     default: ca.crt
   owner:
-    description: The user that the application runs as. By default it is the user that the task runs as.
+    description: The user that the application runs as. Defaults to the user that runs the task.
     type: str
   group:
     description:
-      - A group that may also read the private key. By default the files have the primary group of O(owner), and only
+      - A group that may also read the private key. By default, the files have the primary group of O(owner), and only
         O(owner) can read the key.
     type: str
   user:
     description:
-      - The etcd user that the application is by its certificate, without a password.
-      - Only for clients that use gRPC. Leave it out for Patroni and others that use the JSON gateway, which rejects
-        such certificates.
+      - The etcd user as which the certificate authenticates the application, without a password.
+      - Only set this option for clients that use gRPC. Omit it for Patroni and other clients of the JSON gateway,
+        because the gateway rejects such certificates.
     type: str
   names:
-    description: Host names and IP addresses to put into the certificate. By default it is the host's name in the
-      inventory.
+    description:
+      - The host names and IP addresses to include in the certificate. Defaults to the inventory name of the host.
     type: list
     elements: str
   state:
-    description: V(absent) removes the certificate, its key and O(ca_file).
+    description: Whether the certificate should exist. V(absent) removes the certificate, its key and O(ca_file).
     type: str
     choices: [present, absent]
     default: present
@@ -81,14 +84,14 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Give the application a certificate
+- name: Issue a certificate for an application
   quorum.etcd.client_certificate:
     authority: "{{ inventory_dir }}/.etcd/pki/etcd"
     path: /etc/app/etcd
     owner: app
   notify: Restart the application
 
-- name: Give kubeadm what it needs for an external etcd cluster
+- name: Install the files that kubeadm needs for an external etcd cluster
   quorum.etcd.client_certificate:
     authority: "{{ inventory_dir }}/.etcd/pki/etcd"
     path: /etc/kubernetes/pki
@@ -98,17 +101,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 reason:
-  description: Why there is a new certificate; empty if it did not change.
+  description: The reason why a new certificate was issued. Empty if the certificate did not change.
   returned: success, for O(state=present)
   type: str
   sample: client.crt expires on 2028-06-01
 expires:
-  description: When the certificate expires, in UTC.
+  description: The time at which the certificate expires, in UTC.
   returned: success, for O(state=present)
   type: str
   sample: "2029-12-16T12:00:00Z"
 actions:
-  description: What was done, or in check mode would be.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str

@@ -12,7 +12,7 @@ short_description: Retrieve members, health and alarms of a cluster
 version_added: 0.1.0
 description:
   - Reads members, status, leader, versions, alarms and health from all endpoints in parallel.
-  - Does not fail if a server does not answer, but returns this as a problem.
+  - Does not fail if a server does not answer, but reports the server in RV(problems).
   - Can wait until the cluster is healthy.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -22,19 +22,20 @@ extends_documentation_fragment:
   - quorum.etcd._user
 options:
   cluster:
-    description: Whether to also read all other members of the cluster, at their first client URLs.
+    description: Whether to also query the members that are not in O(endpoints), each at its first client URL.
     type: bool
     default: true
   wait_for:
     description:
-      - Wait until RV(quorum), RV(healthy) or RV(complete) is true, and fail after O(wait_timeout).
+      - Wait until the return value with this name is true, which is RV(quorum), RV(healthy) or RV(complete). The module
+        fails after O(wait_timeout).
     type: str
     choices:
       - quorum
       - healthy
       - complete
   wait_timeout:
-    description: Seconds to wait for O(wait_for).
+    description: The number of seconds to wait for the condition in O(wait_for).
     type: float
     default: 60
 notes:
@@ -77,15 +78,15 @@ version:
   type: str
   sample: 3.6.0
 downgrade:
-  description: The target of a downgrade in progress, empty if there is none.
+  description: The target version of a downgrade in progress, empty if there is none.
   returned: always
   type: str
   sample: ""
 quorum:
   description:
-    - Whether the healthy voters are a quorum.
-    - If the member list is unreadable, or with O(cluster=false), whether any endpoint is healthy, as its health check
-      needs a quorum.
+    - Whether the healthy voters form a quorum.
+    - If the member list cannot be read, or with O(cluster=false), whether any endpoint is healthy. An endpoint only
+      passes its health check if the cluster has a quorum.
   returned: always
   type: bool
   sample: true
@@ -105,104 +106,104 @@ leader:
   type: dict
   contains:
     name:
-      description: Its name.
+      description: The name of the leader.
       type: str
       sample: infra1
     id:
-      description: Its ID, hexadecimal.
+      description: The hexadecimal member ID of the leader.
       type: str
       sample: 8e9e05c52164694d
 members:
-  description: All members of the cluster, empty if they are unreadable.
+  description: All members of the cluster. Empty if the member list cannot be read.
   returned: always
   type: list
   elements: dict
   contains:
     name:
-      description: Its name. A member that has never started may have none.
+      description: The name of the member. It may be empty if the member has never started.
       type: str
       sample: infra1
     id:
-      description: Its ID, hexadecimal.
+      description: The hexadecimal member ID.
       type: str
       sample: 8e9e05c52164694d
     role:
       description:
         - V(leader), V(follower) or V(learner), as reported by the member itself.
-        - V(unstarted) if it has never started, V(unreachable) if it does not answer, V(unknown) if it denies access to
-          its status.
+        - V(unstarted) if the member has never started, V(unreachable) if it does not answer, or V(unknown) if it denies
+          access to its status.
       type: str
       sample: leader
     healthy:
       description:
-        - Whether it can serve linearizable reads, and has no alarm V(CORRUPT).
-        - A full database does not count as unhealthy.
+        - Whether the member can serve linearizable reads and has no V(CORRUPT) alarm.
+        - A member whose database is full still counts as healthy.
       type: bool
       sample: true
     is_learner:
-      description: Whether it has no vote yet.
+      description: Whether the member is a learner, which does not vote.
       type: bool
       sample: false
     endpoint:
-      description: The endpoint that the rest was read from. Empty if none was used.
+      description: The endpoint from which the member's status was read. Empty if no endpoint was used.
       type: str
       sample: https://192.0.2.11:2379
     peer_urls:
-      description: Where other members reach it.
+      description: The URLs at which other members reach the member.
       type: list
       elements: str
       sample: ["https://192.0.2.11:2380"]
     client_urls:
-      description: Where clients reach it.
+      description: The URLs at which clients reach the member.
       type: list
       elements: str
       sample: ["https://192.0.2.11:2379"]
     version:
-      description: The version of its server.
+      description: The etcd version of the member's server.
       type: str
       sample: 3.6.16
     storage_version:
-      description: The version of what it stores. Empty before 3.6.
+      description: The storage version of the member's data. Empty before etcd 3.6.
       type: str
       sample: 3.6.0
     db_size:
-      description: Size of its database file, in bytes.
+      description: The size of the member's database file, in bytes.
       type: int
       sample: 20480
     db_size_in_use:
-      description: How much of the file is in use, in bytes.
+      description: The used part of the database file, in bytes.
       type: int
       sample: 16384
     raft_index:
-      description: Its last index in the raft log.
+      description: The last index in the member's Raft log.
       type: int
       sample: 1024
     raft_applied_index:
-      description: The last index that it has applied.
+      description: The last Raft index that the member has applied.
       type: int
       sample: 1024
     raft_term:
-      description: Its raft term.
+      description: The current Raft term of the member.
       type: int
       sample: 2
     lag:
       description:
-        - How many entries it is behind the leader. V(null) where that is not known.
-        - Under load this is a hint only, because the members are not read at the same instant.
+        - The number of Raft entries by which the member lags behind the leader. V(null) if unknown.
+        - Under load, this is only an estimate, because the members are not queried at the same instant.
       type: int
       sample: 0
     alarms:
-      description: Its alarms, V(NOSPACE) or V(CORRUPT).
+      description: The active alarms of the member, V(NOSPACE) or V(CORRUPT).
       type: list
       elements: str
       sample: []
     errors:
-      description: The problems that it reports.
+      description: The errors that the member reports in its status.
       type: list
       elements: str
       sample: []
     problem:
-      description: What could not be read, and why. Empty where all could.
+      description: What could not be read, and why. Empty if everything was read.
       type: str
       sample: ""
 alarms:
@@ -212,33 +213,33 @@ alarms:
   elements: dict
   contains:
     member_id:
-      description: ID of the member, hexadecimal.
+      description: The hexadecimal ID of the member with the alarm.
       type: str
       sample: 8e9e05c52164694d
     kind:
-      description: V(NOSPACE) or V(CORRUPT).
+      description: The type of the alarm, V(NOSPACE) or V(CORRUPT).
       type: str
       sample: NOSPACE
 endpoints:
-  description: All endpoints that were used, those of O(endpoints) first.
+  description: All endpoints that were queried, starting with the O(endpoints).
   returned: always
   type: list
   elements: dict
   contains:
     endpoint:
-      description: The URL.
+      description: The URL of the endpoint.
       type: str
       sample: https://192.0.2.11:2379
     member_id:
-      description: ID of the member that answered there. Empty where it did not tell.
+      description: The ID of the member that answered at the endpoint. Empty if the endpoint returned no status.
       type: str
       sample: 8e9e05c52164694d
     cluster_id:
-      description: ID of its cluster. Empty where it did not tell.
+      description: The ID of that member's cluster. Empty if the endpoint returned no status.
       type: str
       sample: cdf818194e3a8c32
     healthy:
-      description: Whether it is healthy.
+      description: Whether the endpoint is healthy.
       type: bool
       sample: true
     problem:
@@ -246,13 +247,13 @@ endpoints:
       type: str
       sample: ""
 problems:
-  description: All that is wrong, in sentences. Empty where nothing is.
+  description: All problems that were found, as sentences. Empty if there are none.
   returned: always
   type: list
   elements: str
   sample: []
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Check the user and password of the login.

@@ -11,13 +11,13 @@ module: defragment
 short_description: Defragment a member's database
 version_added: 0.1.0
 description:
-  - Gives the free space in a member's database file back to the file system. Compactions free space within the file
-    only.
-  - A member answers no requests while it is defragmented. The module therefore waits until the cluster can spare it,
-    holds a lock in the cluster so that only one member is defragmented or restarted at a time, and transfers leadership
-    before.
-  - Fails if the disk has no space for the copy that etcd writes. etcd itself would stop.
-  - Can end the alarm C(NOSPACE), with which a cluster refuses all writes.
+  - Returns the free space in a member's database file to the file system. A compaction only frees space within the
+    file.
+  - A member answers no requests during defragmentation. The module therefore waits until the cluster keeps its quorum
+    without the member, and transfers leadership first. It also holds the cluster lock, so that only one member is
+    defragmented or restarted at a time.
+  - Fails if the disk has no space for the copy of the database that etcd writes, because etcd would exit in that case.
+  - Can disarm the C(NOSPACE) alarm, which makes a cluster reject writes with the error C(database space exceeded).
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -33,8 +33,9 @@ attributes:
 options:
   endpoints:
     description:
-      - The client URL of the member on this host. Further URLs are those of other members, which tell whether the
-        cluster can spare it. By default the member's own list is used.
+      - The first URL is the client URL of the member on this host.
+      - Any further URLs are client URLs of other members, which are queried to check that the cluster keeps its quorum
+        without the member. By default, the other members are taken from the member list.
     type: list
     elements: str
     default:
@@ -45,39 +46,44 @@ options:
     default: /var/lib/etcd
   config_dir:
     description:
-      - The directory with the instance's configuration. This is noted there, for the last changes that
-        C(quorum.etcd.status) shows.
+      - The configuration directory of the instance. If set, the defragmentation is recorded there, and the playbook
+        C(quorum.etcd.status) lists it among the last changes.
     type: path
     version_added: 1.1.0
   min_size:
-    description: Do nothing if the database has less than this many bytes.
+    description: Skip the defragmentation if the database is smaller than this number of bytes.
     type: int
     default: 104857600
   min_free:
-    description: Do nothing if less than this percentage of the database is free.
+    description: Skip the defragmentation if less than this percentage of the database is free.
     type: int
     default: 45
   compact:
-    description: Discard the history of all keys first if the cluster refuses writes for lack of space.
+    description:
+      - Whether to compact the database first if the cluster rejects writes for lack of space. The compaction discards
+        the history of all keys.
     type: bool
     default: false
   disarm:
     description:
-      - Disarm the alarm C(NOSPACE) afterwards if every member has space, and prove that the cluster accepts writes.
-      - To end an outage, defragment all members with O(compact), and the last one with O(disarm), too.
+      - Whether to disarm the C(NOSPACE) alarm afterwards if every member has enough space, and verify that the cluster
+        accepts writes.
+      - To recover from a full database, defragment all members with O(compact=true), and also set O(disarm=true) for
+        the last member.
     type: bool
     default: false
   transfer_to:
-    description: Names of members that should become the leader, if this one is.
+    description: The names of the members to prefer as the new leader, if this member is the leader.
     type: list
     elements: str
     default: []
   gate_timeout:
-    description: How long to wait until the cluster can spare the member, in seconds.
+    description: The number of seconds to wait until the cluster keeps its quorum without the member.
     type: float
     default: 60
   allow_downtime:
-    description: Whether to defragment even if the cluster loses its quorum meanwhile, as one with two members does.
+    description:
+      - Whether to defragment even if the cluster loses its quorum in the meantime, as a cluster of two members does.
     type: bool
     default: false
 seealso:
@@ -95,7 +101,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was done, or in check mode would be done.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str

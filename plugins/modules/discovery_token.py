@@ -35,8 +35,8 @@ options:
     description:
       - V(v3) stores tokens as keys in any etcd with the v3 API. Requires members of version 3.6 or newer.
       - V(v2) stores them in an etcd 3.4 or 3.5 with C(enable-v2). Requires members of version 3.4, 3.5 or 3.6.
-      - V(public) uses a discovery service, which creates the tokens. Its members use V(v2). O(endpoints) must be the
-        URL of the service, such as V(https://discovery.etcd.io).
+      - V(public) uses a public discovery service, which creates the tokens itself. Members then use the V(v2) protocol.
+        O(endpoints) must be the URL of the service, such as V(https://discovery.etcd.io).
     type: str
     choices:
       - v3
@@ -45,7 +45,7 @@ options:
     default: v3
   token:
     description:
-      - The token. It may contain letters, digits, dots, V(-) and V(_). Defaults to a new random one.
+      - The token. It may contain letters, digits, dots, V(-) and V(_). Defaults to a new random token.
       - For V(v2) and V(public), this can also be the full discovery URL. O(endpoints) is then not used.
       - For V(public), the token must exist, because only the service can create tokens.
       - Required if O(state=absent).
@@ -57,8 +57,8 @@ options:
     type: int
   state:
     description:
-      - Whether the token should exist. V(absent) also removes its registrations, which does not affect members that
-        have formed.
+      - Whether the token should exist. V(absent) also removes the registrations of the token, which does not affect
+        members that have already formed their cluster.
       - Tokens of V(public) services cannot be removed.
     type: str
     choices:
@@ -67,9 +67,10 @@ options:
     default: present
 notes:
   - The O(endpoints) are tried in order, each with O(timeout), until one is available.
-  - For V(v3), the registry's user needs C(readwrite) on the prefix C(/_etcd/registry/), see the examples.
-  - For V(v2), O(user) is sent with HTTP basic authentication. Members do not authenticate, so guests need read and
-    write access to C(/_etcd/registry). Members only trust the certificate authorities of their system.
+  - For V(v3), the user of the discovery service needs the permission C(readwrite) on the prefix C(/_etcd/registry/).
+    See the examples.
+  - For V(v2), O(user) is sent with HTTP basic authentication. Members do not authenticate, so the role C(guest) needs
+    read and write access to C(/_etcd/registry). Members only trust the CA certificates of their system.
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -103,7 +104,7 @@ EXAMPLES = r"""
     protocol: public
     size: 3
 
-- name: Give the registry's user the permissions that it needs
+- name: Grant the user of the discovery service the required permissions
   quorum.etcd.role:
     endpoints:
       - http://192.0.2.21:2379
@@ -123,7 +124,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 token:
-  description: The token, for V(public) its URL. Empty in check mode if a new one would be created.
+  description: The token, or its URL for V(public). Empty in check mode if a new token would be created.
   returned: success, and failure if the token cannot be used
   type: str
   sample: 6c007a14875d53d9bf0ef5a6fc0257c8
@@ -135,7 +136,7 @@ url:
   type: str
   sample: http://192.0.2.22:2379/v2/keys/_etcd/registry/prod-2026
 size:
-  description: The size of the token, V(null) if it has none.
+  description: The cluster size that is stored with the token, V(null) if there is none.
   returned: success, and failure if the token cannot be used
   type: int
   sample: 3
@@ -143,12 +144,15 @@ environment:
   description:
     - The additional environment variables for a member's first start. They disable C(initial-cluster), and prevent
       members before 3.6 from becoming a proxy if the token is full.
-    - For V(v3), it has C(ETCD_DISCOVERY_TOKEN) and C(ETCD_DISCOVERY_ENDPOINTS); for V(v2) and V(public) the URL as
-      C(ETCD_DISCOVERY), which etcd 3.7 ignores, so that each member would become a cluster of its own.
-    - If a member registered but has no data, start it with all members in C(initial-cluster), and with the token
-      (V(v2) and V(public) the URL) as C(initial-cluster-token). It gets the same ID, and the cluster accepts it.
-    - The paths of certificates are O(ca_path), O(client_cert) and O(client_key).
-    - Does not contain O(password). If the registry requires one, add it as C(ETCD_DISCOVERY_PASSWORD).
+    - For V(v3), the variables include C(ETCD_DISCOVERY_TOKEN) and C(ETCD_DISCOVERY_ENDPOINTS).
+    - For V(v2) and V(public), they include the discovery URL as C(ETCD_DISCOVERY). etcd 3.7 ignores that variable, so
+      each member would form a separate cluster.
+    - If a member has registered but has no data, start it with all members in C(initial-cluster), and with the token as
+      C(initial-cluster-token). For V(v2) and V(public), use the discovery URL instead of the token. The member then has
+      the same ID, and the cluster accepts it.
+    - The certificate paths in the variables are taken from O(ca_path), O(client_cert) and O(client_key).
+    - The variables do not contain O(password). If the discovery service requires a password, add it as
+      C(ETCD_DISCOVERY_PASSWORD).
   returned: success, if O(state=present)
   type: dict
   sample:
@@ -164,25 +168,25 @@ registrations:
 exists:
   description: Whether the token exists.
   version_added: 1.1.0
-  returned: if the registry was asked for the token
+  returned: if the token was looked up in the discovery service
   type: bool
 full:
   description: Whether RV(size) members have registered.
   version_added: 1.1.0
-  returned: if the registry was asked for the token
+  returned: if the token was looked up in the discovery service
   type: bool
 usable:
   description: Whether the token can be used to bootstrap a cluster.
   version_added: 1.1.0
-  returned: if the registry was asked for the token
+  returned: if the token was looked up in the discovery service
   type: bool
 problem:
-  description: Another problem of the token.
+  description: What is wrong with the token, apart from being in use.
   returned: failure, if the token cannot be used
   type: str
   sample: more than one member registered as etcd1
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Use another token, or remove the option token to create one.

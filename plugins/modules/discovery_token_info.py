@@ -13,7 +13,7 @@ version_added: 0.1.0
 description:
   - Retrieves the size of a discovery token and the registered members, and whether it can be used to bootstrap a
     cluster.
-  - Does not fail if the token does not exist, only if the registry is not available.
+  - Does not fail if the token does not exist, but fails if the discovery service is not available.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
@@ -22,7 +22,7 @@ extends_documentation_fragment:
   - quorum.etcd._user
 options:
   protocol:
-    description: The protocol of the registry, see O(quorum.etcd.discovery_token#module:protocol).
+    description: The protocol of the discovery service, see O(quorum.etcd.discovery_token#module:protocol).
     type: str
     choices:
       - v3
@@ -62,7 +62,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 token:
-  description: The option O(token).
+  description: The value of the option O(token).
   returned: success
   type: str
   sample: 6c007a14875d53d9bf0ef5a6fc0257c8
@@ -82,7 +82,7 @@ size:
   type: int
   sample: 3
 registrations:
-  description: The registered members, in order. The cluster consists of the first RV(size) of them.
+  description: The registered members, in the order of their registration. The first RV(size) members form the cluster.
   returned: success
   type: list
   elements: dict
@@ -112,12 +112,12 @@ usable:
   type: bool
   sample: false
 problem:
-  description: What is wrong with the token, empty if it is valid. That it is already used is not a problem.
+  description: What is wrong with the token, empty if it is valid. A token that is already in use counts as valid.
   returned: success
   type: str
   sample: more than one member registered as etcd1
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Start the registry, or correct endpoints.

@@ -11,11 +11,11 @@ module: dnsmasq
 short_description: Serve DNS records with dnsmasq
 version_added: 0.1.0
 description:
-  - If a dnsmasq already serves DNS on the host, writes O(records) to a separate file, C(quorum-etcd.conf), in its
-    configuration directory (C(conf-dir)) and restarts it if the file has changed. The rest of its configuration is not
-    changed.
-  - Only uses a dnsmasq that is a systemd service, not one run by libvirt, NetworkManager or a container. If the service
-    is enabled but stopped, it is started.
+  - If dnsmasq already serves DNS on the host, the module writes O(records) to the separate file C(quorum-etcd.conf) in
+    the configuration directory (C(conf-dir)) of that dnsmasq, and restarts dnsmasq if the file has changed. The rest of
+    the configuration is not changed.
+  - An existing dnsmasq is only used if it runs as a systemd service, and not if libvirt, NetworkManager or a container
+    runs it. If the service is enabled but stopped, it is started.
   - On other hosts, runs a dedicated dnsmasq with O(config) as a systemd service. The module fails if another program
     would conflict with it.
   - Tests a new configuration first. If it is not valid, or dnsmasq does not start with it, the previous configuration
@@ -45,7 +45,7 @@ options:
     default: present
   records:
     description:
-      - The records, as lines of dnsmasq's configuration, for a dnsmasq that already serves DNS.
+      - The records for an existing dnsmasq, as lines of dnsmasq's configuration.
       - Required if O(state=present).
     type: str
   config:
@@ -143,34 +143,34 @@ EXAMPLES = r"""
   vars:
     record: srv-host=_etcd-client._tcp.example.com,etcd1.example.com,2379
 
-- name: Remove it
+- name: Remove the record and the dedicated service
   quorum.etcd.dnsmasq:
     state: absent
 """
 
 RETURN = r"""
 services:
-  description: The services that already served DNS and have the records. Empty if there is a dedicated one.
+  description: The existing dnsmasq services that now serve the records. Empty if a dedicated service is used.
   returned: success
   type: list
   elements: str
   sample: [dnsmasq]
 firewall:
   description:
-    - The firewall that is active on the host, C(ufw) or C(firewalld), as M(quorum.etcd.server_info) returns it. V(null)
-      if there is neither.
-    - It has O(port) in C(closed) if it does not open that for TCP.
+    - The active firewall of the host, C(ufw) or C(firewalld), in the format of
+      RV(quorum.etcd.server_info#module:server.firewall). V(null) if neither is active.
+    - The list C(closed) contains O(port) if the firewall blocks that port for TCP.
   returned: success
   type: dict
   version_added: 1.1.0
   sample: {"name": "firewalld", "closed": [53], "zones": []}
 missing:
-  description: What is not installed on the host, V(dnsmasq) or V(dnspython).
+  description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).
   returned: if that is the cause of the failure
   type: str
   sample: dnsmasq
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Correct the variable that sets `local-ttl=-1`.

@@ -4,26 +4,31 @@
 ---
 DOCUMENTATION:
   module: history
-  short_description: Choose who reads the history of clusters, and print it
+  short_description: Select the hosts that read the change history, and print the history
   version_added: 1.1.0
   description:
-    - Without O(history), returns which host reads the log of each cluster.
-    - With it, prints what M(quorum.etcd.history_info) has found on this host, with the times in the logs of the other
-      members.
-    - Part of the entry point C(history) of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - Without O(history), selects for each cluster the host that reads its WAL archive.
+    - With O(history), prints the changes that M(quorum.etcd.history_info) has found on this host. The time of each
+      change is corrected with the WAL archives of the other members.
+    - This module is part of the entry point C(history) of the role P(quorum.etcd.etcd#role), and is not meant to be
+      used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     logs:
-      description: The name of the variable in which each host has how much of the log it has.
+      description:
+        - The name of the variable in which each host has registered how much of the time range its WAL archive covers,
+          see RV(quorum.etcd.history_info#module:log).
       type: str
       required: true
     history:
-      description: The name of the variable with the changes. It may have values of keys.
+      description: The name of the variable that contains the changes. The variable may contain the values of keys.
       type: str
     times:
-      description: The name of the variable in which other hosts have when they had these changes.
+      description:
+        - The name of the variable in which the other hosts have registered when their WAL archives received these
+          changes, see RV(quorum.etcd.history_info#module:times).
       type: str
       default: ""
     cluster:
@@ -31,12 +36,14 @@ DOCUMENTATION:
       type: str
       default: etcd
     keys:
-      description: What the names of the keys begin with that were asked for.
+      description: The key prefixes for which the history was requested.
       type: list
       elements: str
       default: []
     values:
-      description: Whether to show values, too. They are in no log of Ansible's.
+      description:
+        - Whether to also show the values of keys. The values are only printed on the screen, and never logged by
+          Ansible.
       type: bool
       default: false
   author:
@@ -52,7 +59,7 @@ EXAMPLES: |
       cluster: etcd
 RETURN:
   readers:
-    description: For each host, the one that reads the log of its cluster.
+    description: A mapping of each host to the host that reads the WAL archive of its cluster.
     returned: without O(history)
     type: dict
     sample: {"etcd1": "etcd2", "etcd2": "etcd2"}
@@ -62,7 +69,7 @@ RETURN:
     type: str
     sample: "cluster etcd: 1 change below /app/ from 2026-12-21 02:00:00 to 14:10:03 CET, from the log on etcd2"
   changes:
-    description: The changes as RV(quorum.etcd.history_info#module:changes), with the corrected times.
+    description: The changes with the corrected times, in the format of RV(quorum.etcd.history_info#module:changes).
     returned: with O(history), without O(values)
     type: list
     elements: dict

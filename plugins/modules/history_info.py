@@ -11,17 +11,18 @@ module: history_info
 short_description: Show who changed what, and when
 version_added: 1.1.0
 description:
-  - Reads from the archived log of a member which keys were changed, when, by which user, and through which member. Also
-    finds changes of users, permissions and members, alarms, and compactions.
-  - Nothing is asked of the cluster. A temporary etcd with a low priority applies the log to an earlier snapshot. That
-    takes as long as a restore of a moment, and space for the database in O(path).
-  - M(quorum.etcd.backup_schedule) archives the log.
+  - Reads the WAL archive of a member to find out which keys were changed, when, by which user, and through which
+    member. Also reports alarms, compactions, and changes to users, permissions and members.
+  - The module sends no requests to the cluster. Instead, a temporary etcd server with a low CPU priority replays the
+    WAL on top of an earlier snapshot. This takes as long as a point-in-time recovery, and needs space for the database
+    in O(path).
+  - Use M(quorum.etcd.backup_schedule) to archive the WAL.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 options:
   path:
-    description: The directory on the host with snapshots and the archived log.
+    description: The directory on the host that contains the snapshots and the WAL archive.
     type: path
     default: /var/backups/etcd
   cluster:
@@ -29,81 +30,88 @@ options:
     type: str
     default: etcd
   cluster_id:
-    description: One of the IDs that the cluster has had. Only needed if others in O(path) have its name.
+    description:
+      - The current or a previous ID of the cluster. Only needed if several clusters in O(path) have the same name.
     type: str
     default: ""
   restic:
     description:
-      - The environment variables of a restic repository, as for M(quorum.etcd.snapshot). It is read if O(path) does not
-        have all of that time. restic must be installed on the host.
+      - The environment variables of a restic repository, see O(quorum.etcd.snapshot#module:restic).
+      - The repository is read if the backups in O(path) do not cover the whole time range. restic must be installed on
+        the host.
     type: dict
     default: {}
   config_dir:
     description:
-      - The directory with the configuration of an instance of this collection. Its programs are used, and its data
-        shows which cluster in O(path) is meant.
+      - The configuration directory of an instance that this collection manages. The module uses the binaries of that
+        instance, and identifies the cluster in O(path) by the instance's data.
     type: path
   programs:
     description:
-      - The directory with the program C(etcd), of the newest release that has written to the log. By default, that of
-        the instance in O(config_dir), or else the one in C(PATH).
+      - The directory that contains the C(etcd) binary. The binary must be from the newest release that has written to
+        the WAL.
+      - Defaults to the binary of the instance in O(config_dir), or else to the binary in E(PATH).
     type: path
   service:
-    description: The service of the instance in O(config_dir). If it is set, its log is first archived until now.
+    description: The service of the instance in O(config_dir). If set, the latest WAL entries are archived first.
     type: str
   keys:
-    description: What the names of the keys begin with, such as V(/app/). By default, all keys count.
+    description: The prefixes of the keys to report, such as V(/app/). By default, all keys are reported.
     type: list
     elements: str
     default: []
   since:
     description:
-      - The time of the first change, such as V(2026-12-21 14:05), or how long ago that was, such as V(30m), V(2h) or
-        V(3d).
-      - Without a time zone, times are in that of the controller.
-      - Empty options count as unset.
+      - The start of the time range, either as a time such as V(2026-12-21 14:05), or as a duration before now such as
+        V(30m), V(2h) or V(3d).
+      - A time without a time zone is in the time zone of the controller.
+      - An empty option counts as not set.
     type: str
     default: 1h
   until:
-    description: The time of the last change, as O(since). By default, that is now.
+    description: The end of the time range, in the format of O(since). Defaults to the current time.
     type: str
   user:
-    description: Only show the changes of this user of etcd.
+    description: Only report the changes that this etcd user has made.
     type: str
   kinds:
     description:
-      - Which changes to show. By default, these are V(keys) if O(keys) is set, and else all but V(compactions).
-      - V(users) are also those of roles, permissions and authentication. V(members) are also those of the cluster
+      - The kinds of changes to report. Defaults to V(keys) if O(keys) is set, and otherwise to all kinds except
+        V(compactions).
+      - V(users) includes changes to roles, permissions and authentication. V(members) includes changes to the cluster
         version.
     type: list
     elements: str
     choices: [keys, users, members, alarms, compactions]
   order:
-    description: Whether the V(oldest) or the V(newest) change is the first one.
+    description: Whether the V(oldest) or the V(newest) change is listed first.
     type: str
     choices: [oldest, newest]
     default: oldest
   limit:
-    description: How many changes to return at most. Those that come first in the O(order) count.
+    description:
+      - The maximum number of changes to return. The module returns the changes that come first according to O(order).
     type: int
     default: 100
   values:
     description:
-      - Whether to return the values of keys, too. They may be secrets. Ansible then hides the result of the task, which
-        can be registered all the same.
+      - Whether to also return the values of keys.
+      - Values may be secrets, so Ansible then hides the result of the task. You can still register the result.
     type: bool
     default: false
   entries:
     description:
-      - Instead of changes, return when the log on this host had these, as RV(changes[].entry) of another host names
-        them. A member that was down has what was written meanwhile at a later time than the others.
+      - Instead of changes, return the times at which the WAL archive on this host received these entries. Use the
+        values of RV(changes[].entry) from another host.
+      - The times can differ between hosts, because a member that was down receives the writes that it missed later than
+        the other members.
     type: list
     elements: str
 notes:
-  - The log has no addresses of clients, and no users while authentication is off.
-  - If more than one request can have made a change, all their users are returned.
-  - A member that was down, or cut off, has what was written meanwhile at the time when it was back.
-    C(quorum.etcd.history) compares the logs of all members.
+  - The WAL contains no client addresses. While authentication is disabled, it contains no users either.
+  - If more than one request could have made a change, the users of all these requests are returned.
+  - If a member was down or cut off, the writes that it missed appear at the time when it came back. The playbook
+    C(quorum.etcd.history) corrects these times by comparing the WAL archives of all members.
 seealso:
   - module: quorum.etcd.restore_keys
   - module: quorum.etcd.snapshot_info
@@ -135,100 +143,104 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The result as a table, with times in the time zone of the controller. It has no values.
+  description: The changes as a table without values, with times in the time zone of the controller.
   returned: success, without O(entries)
   type: str
   sample: "1 change below /app/ since 2026-12-21 02:00:00 CET"
 changes:
-  description: The changes in their O(order). All changes of one request are one.
+  description: The changes, sorted according to O(order). Everything that one request has changed counts as one change.
   returned: success, without O(entries)
   type: list
   elements: dict
   contains:
     kind:
-      description: One of the O(kinds).
+      description: The kind of the change, see O(kinds).
       type: str
       sample: keys
     revision:
-      description: The revision of the cluster after it, 0 if that is not known.
+      description: The revision of the cluster after the change, V(0) if unknown.
       type: int
       sample: 53188
     time:
-      description: When it was in the log of the member, in seconds since the epoch.
+      description: The time at which the change appeared in the member's WAL, in seconds since the epoch.
       type: float
       sample: 1797821713.8
     exact:
-      description: Whether that is the time to a tenth of a second. Otherwise, it may have happened earlier.
+      description:
+        - Whether RV(changes[].time) is accurate to a tenth of a second. If not, the change may have happened earlier.
       type: bool
       sample: true
     entry:
       description:
-        - The ID of the cluster, and the index of the request in its log. Empty if several requests at different times
-          can have made the change.
+        - The ID of the cluster and the Raft index of the request. Empty if several requests at different times could
+          have made the change.
       type: str
       sample: 2ae5f1c40c3ad4e5-918221
     users:
       description:
-        - The user of etcd who has asked for it, empty without authentication and if a lease ended by itself.
-        - Several if more than one request can have made the change. None if no request explains it.
+        - The etcd user that sent the request. The name is empty if authentication was disabled, or if a lease expired.
+        - The list has several users if more than one request could have made the change, and is empty if no request
+          explains the change.
       type: list
       elements: str
       sample: [deploy]
     members:
-      description: The member that took the request, or the end of its ID. Several as in RV(changes[].users).
+      description:
+        - The name of the member that received the request, or else the last digits of its ID. Like RV(changes[].users),
+          the list can have several items.
       type: list
       elements: str
       sample: [etcd1]
     text:
-      description: What was done, unless it is a change of keys.
+      description: A description of the change, unless the change is to keys.
       type: str
       sample: user ann added
     certain:
       description:
-        - Whether etcd has certainly applied it. Changes of users, roles and members that it has refused are left out,
-          but that is not always known.
+        - Whether it is certain that etcd applied the change. The module omits changes to users, roles and members that
+          etcd rejected, but cannot always determine whether etcd did.
       type: bool
       version_added: 1.1.0
       sample: true
     lease_ended:
-      description: Whether the keys are gone since their lease ended, or was revoked by C(root).
+      description: Whether the keys were deleted because their lease expired or was revoked by C(root).
       type: bool
       sample: false
     count:
-      description: How many keys it concerns.
+      description: The number of keys that were changed.
       type: int
       sample: 1
     prefix:
-      description: What the names of all these keys begin with.
+      description: The common prefix of the changed keys.
       type: str
       sample: /app/limits
     key_changes:
-      description: The first 100 of them. What is not printable text in names and values is escaped.
+      description: The first 100 changed keys. Characters that are not printable are escaped in names and values.
       type: list
       elements: dict
       contains:
         key:
-          description: The name.
+          description: The name of the key.
           type: str
           sample: /app/limits
         action:
-          description: V(created), V(changed) or V(deleted).
+          description: What happened to the key, V(created), V(changed) or V(deleted).
           type: str
           sample: changed
         size:
-          description: The bytes of its value, V(null) if it is deleted.
+          description: The size of the new value in bytes, V(null) if the key was deleted.
           type: int
           sample: 1229
         former_size:
-          description: Those of its former value, V(null) if it is created.
+          description: The size of the previous value in bytes, V(null) if the key was created.
           type: int
           sample: 1180
         value:
-          description: Its value, V(null) without O(values).
+          description: The new value, V(null) unless O(values=true).
           type: str
           sample: "{}"
         former_value:
-          description: Its former value, V(null) without O(values).
+          description: The previous value, V(null) unless O(values=true).
           type: str
           sample: ""
 more:
@@ -237,29 +249,33 @@ more:
   type: bool
   sample: false
 since:
-  description: The beginning of the time that was asked for, in seconds since the epoch.
+  description: The start of the requested time range, in seconds since the epoch.
   returned: success
   type: float
   sample: 1797818400.0
 until:
-  description: The end of that time.
+  description: The end of the requested time range, in seconds since the epoch.
   returned: success
   type: float
   sample: 1797822000.0
 gaps:
-  description: Spans of that time, in seconds since the epoch, of which there is no log. Changes then are not known.
+  description:
+    - The parts of the time range that the WAL archive does not cover, each with its start and end in seconds since the
+      epoch. Changes during these gaps are unknown.
   returned: success, without O(entries)
   type: list
   elements: list
   sample: []
 times:
-  description: When the log on this host had the O(entries), in seconds since the epoch; V(null) if that is not known.
+  description:
+    - For each of the O(entries), the time at which the WAL archive on this host received it, in seconds since the
+      epoch. V(null) for an unknown time.
   returned: success, with O(entries)
   type: list
   elements: float
   sample: [1797821713.8]
 log:
-  description: How much of that time the log on this host has, to be compared with those on other hosts.
+  description: How much of the time range the WAL archive on this host covers, for comparison with other hosts.
   returned: success, with O(entries)
   type: dict
   contains:
@@ -268,27 +284,31 @@ log:
       type: str
       sample: etcd
     ids:
-      description: The IDs that it has had, as far as they are known on this host.
+      description: The current and previous IDs of the cluster, as far as they are known on this host.
       type: list
       elements: str
       version_added: 1.1.0
       sample: [2ae5f1c40c3ad4e5]
     seconds:
-      description: How many seconds of that time it has.
+      description: The number of seconds of the time range that the archive covers.
       type: int
       sample: 3600
     reached:
-      description: How often the cluster was restored, and the term and the index of the last entry at the end.
+      description:
+        - The position of the archive at the end of the time range. The list contains the number of IDs that the cluster
+          has had, which grows with each restore, and the Raft term and index of the last entry.
       type: list
       elements: int
       sample: [1, 7, 918221]
     before:
-      description: The same of some seconds earlier. A log that has not RV(log.reached) that of another host is behind.
+      description:
+        - The position of the archive ten seconds earlier. An archive is behind if its RV(log.reached) is lower than
+          this value on another host.
       type: list
       elements: int
       sample: [1, 7, 918190]
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Set programs to the directory that has it.

@@ -4,17 +4,18 @@
 ---
 DOCUMENTATION:
   module: host_plan
-  short_description: Give a host its part of the plans
+  short_description: Return a host's part of the plan
   version_added: 1.1.0
   description:
-    - Returns what M(quorum.etcd.plan) has for this host. Fails if the host's cluster was refused.
-    - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - Returns the part of the result of M(quorum.etcd.plan) that applies to this host. Fails if the plan for the host's
+      cluster was refused.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     plans:
-      description: The variable with the result of M(quorum.etcd.plan).
+      description: The name of the variable that contains the result of M(quorum.etcd.plan).
       type: str
       required: true
   author:
@@ -22,13 +23,14 @@ DOCUMENTATION:
   seealso:
     - module: quorum.etcd.plan
 EXAMPLES: |
-  - name: Take this host's part
+  - name: Get this host's part of the plan
     quorum.etcd.host_plan:
       plans: __etcd_plans
     register: __etcd_plan
 RETURN:
   rescued:
-    description: A digest of the host's last failure before, if a C(rescue) has saved the host.
+    description:
+      - A digest of the host's last failure that a C(rescue) section has handled. Empty if there was no such failure.
     returned: success
     type: str
     sample: ""

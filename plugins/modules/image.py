@@ -12,8 +12,8 @@ short_description: Pull an etcd image into Docker or Podman
 version_added: 0.1.0
 description:
   - Pulls an image into a container engine and tags it with O(name). The sources are tried in order.
-  - Tags the image only after its version and digest were verified. If they differ from the requested ones, the next
-    source is tried.
+  - Tags the image only after its version and digest were verified. If they differ from the requested version and
+    digest, the next source is tried.
   - Does not contact a source if the engine already has the image with this name, version and digest. If the version or
     digest differs, the name is moved to the new image.
   - Uses the engine's command line, and requires no Python library on the host.
@@ -24,8 +24,9 @@ attributes:
   check_mode:
     support: full
     details:
-      - Checks whether the registries have the image, without pulling it. Fails if none of the sources has it. A
-        registry that requires a login or a certificate, which only the engine has, is assumed to have the image.
+      - Checks whether the registries have the image, without pulling it. Fails if none of the sources has the image.
+      - If a registry requires a login or a certificate that only the engine has, the module assumes that the registry
+        has the image.
   diff_mode:
     support: full
   idempotent:
@@ -45,25 +46,25 @@ options:
     required: true
   sources:
     description:
-      - The sources to try, in this order. Names of images in registries (the tag defaults to that of O(name)), or
-        C(file://) URLs of archives on the host, as created by C(docker save). An archive at a C(controller://) URL is
-        copied from the controller if it is needed.
+      - The sources to try, in this order. Each source is the name of an image in a registry, or the C(file://) URL of
+        an archive on the host, as created by C(docker save). The tag of an image defaults to the tag of O(name).
+      - An archive with a C(controller://) URL is copied from the controller if it is needed.
       - If empty, O(name) is the only source.
     type: list
     elements: str
     default: []
   registries:
     description:
-      - Settings of registries, by host and port, such as V(registry.example:5000).
-      - C(ca) is the certificate of the registry's private authority, as PEM text or as the path of a file on the host.
-        It is written to the engine's directory C(certs.d) for this registry, as C(quorum-etcd.crt).
+      - The settings of registries, keyed by host and port, such as V(registry.example:5000).
+      - C(ca) is the certificate of the registry's private CA, either in PEM format or as the path of a file on the
+        host. The module writes it to C(quorum-etcd.crt) in the engine's C(certs.d) directory for this registry.
       - C(insecure=true) allows a registry without TLS. Podman applies this to a single pull. Docker also requires the
         registry in C(insecure-registries) of its daemon, which this module does not change.
-      - Users and passwords are those of C(docker login) and C(podman login).
+      - The engine uses the credentials that C(docker login) or C(podman login) has stored.
     type: dict
     default: {}
   version:
-    description: The version that the etcd in the image must report. Not verified if omitted.
+    description: The version that the etcd binary in the image must report. If not set, the version is not verified.
     type: str
   timeout:
     description: Timeout for each source, in seconds.
@@ -90,7 +91,7 @@ EXAMPLES = r"""
         ca: /etc/ssl/certs/example.pem
     version: 3.6.16
 
-- name: Load it from an archive that was copied to the host
+- name: Load an image from an archive that was copied to the host
   quorum.etcd.image:
     engine: docker
     name: gcr.io/etcd-development/etcd:v3.6.16
@@ -115,9 +116,9 @@ source:
   sample: quay.io/coreos/etcd:v3.6.16
 attempts:
   description:
-    - The sources that were tried, in order. An unsuitable image that the engine already had is listed as C(the present
-      image).
-  returned: success, and failure where sources were tried
+    - The sources that were tried, in order. If the engine already had an unsuitable image, that image is listed as
+      C(the present image).
+  returned: success, and failure if sources were tried
   type: list
   elements: dict
   contains:
@@ -125,37 +126,37 @@ attempts:
       description: The source.
       type: str
     ok:
-      description: Whether it provided the image.
+      description: Whether the source provided the image.
       type: bool
     reason:
-      description: Why it did not.
+      description: The reason why the source did not provide the image.
       type: str
 missing:
-  description: The engine, if it is not installed.
+  description: The name of the container engine that is not installed.
   version_added: 1.1.0
   returned: if that is the cause of the failure
   type: str
   sample: docker
 waiting:
-  description: Whether the work goes on in the background, see O(return_after).
+  description: Whether the work continues in the background, see O(return_after).
   returned: after O(return_after) seconds
   type: bool
   version_added: 1.1.0
   sample: true
 job:
-  description: What O(job) gets in the next call.
+  description: The ID of the background job. Pass it as O(job) in the next call.
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
   sample: quorum.etcd-5f2d1c3b9a5e2468
 progress:
-  description: How far the work is.
+  description: A description of the job's progress.
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
   sample: gets the image gcr.io/etcd-development/etcd:v3.6.16
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
 """

@@ -12,7 +12,8 @@ short_description: Manage a key in etcd
 version_added: 0.1.0
 description:
   - Writes or deletes a key, using the first of the O(endpoints) that is available.
-  - If another client writes the key at the same time, its new value is read and compared before it is overwritten.
+  - If another client writes the key at the same time, the module reads and compares the new value before overwriting
+    it.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -34,12 +35,12 @@ options:
   value:
     description:
       - The value. Required if O(state=present).
-      - Text is stored unchanged, and dictionaries, lists, numbers and booleans as JSON. If the key has the same JSON
-        with other spaces or in another order, it is not written again.
-      - Up to ansible-core 2.18, a template that returns the text of a JSON file returns a dictionary or list, which is
-        stored with other spaces. Use O(base64=true) to store all bytes of a file.
-      - Up to ansible-core 2.18, a template that returns a dictionary or list with a date returns text as Python prints
-        it. Add the filter C(to_json) to such a template.
+      - A string is stored unchanged. Dictionaries, lists, numbers and booleans are stored as JSON. If the key already
+        contains the same JSON with different whitespace or in a different order, it is not written again.
+      - Up to ansible-core 2.18, a template that returns the content of a JSON file is converted to a dictionary or
+        list, and is therefore stored with different whitespace. Use O(base64=true) to store the exact bytes of a file.
+      - Up to ansible-core 2.18, a template that returns a dictionary or list containing a date is converted to a string
+        in Python syntax. Add the filter C(to_json) to such a template.
     type: raw
   base64:
     description: Whether O(value), RV(value) and RV(previous) are Base64-encoded, for binary values.
@@ -55,20 +56,20 @@ options:
   prefix:
     description:
       - Whether to delete all keys that begin with O(key). Requires O(state=absent).
-      - Up to 10,000 keys are deleted at once. If there are more, every 10,000 are, so that the cluster accepts other
-        writes in between. After an interruption, run again.
+      - Keys are deleted in batches of 10,000, so that the cluster can accept other writes in between. If the module is
+        interrupted, run it again.
     type: bool
     default: false
   all_keys:
     description:
       - Whether to delete every key of the cluster. Requires O(state=absent).
-      - An empty O(key) alone does not do that.
+      - As a safeguard, an empty O(key) is not enough to delete every key.
     type: bool
     default: false
   show_values:
     description:
       - Whether to show values in diff mode, and to return RV(value) and RV(previous).
-      - If O(value) is a secret, also set C(no_log) on the task, as its arguments are logged.
+      - If O(value) is a secret, also set C(no_log) on the task, because Ansible logs the arguments of a task.
     type: bool
     default: false
 author:
@@ -135,20 +136,20 @@ value:
   type: str
   sample: blue
 deleted:
-  description: The deleted keys, up to 10,000 of them.
+  description: The names of the deleted keys. At most 10,000 names are returned.
   returned: success, if O(prefix=true) or O(all_keys=true)
   type: list
   elements: str
   sample:
     - /app/colour
 count:
-  description: How many keys there were to delete.
+  description: The number of keys that were to be deleted.
   returned: success, if O(prefix=true) or O(all_keys=true)
   type: int
   version_added: 1.0.0
   sample: 1
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Log in with a user and its password.

@@ -21,23 +21,23 @@ extends_documentation_fragment:
   - quorum.etcd._user
 options:
   key:
-    description: The key, or what keys begin with.
+    description: The key to read, or the prefix of the keys if O(prefix=true).
     type: str
     required: true
   prefix:
     description:
-      - Whether to read all keys that begin with O(key). An empty one matches all keys.
-      - It fails if there are more than 100,000 keys, or if their values have more than 256 MiB. Use a longer O(key) or
-        O(limit) then.
+      - Whether to read all keys that begin with O(key). An empty O(key) then matches all keys.
+      - The module fails if there are more than 100,000 keys, or if their values exceed 256 MiB in total. In that case,
+        use a longer prefix or set O(limit).
     type: bool
     default: false
   limit:
-    description: How many keys to return at most, the first ones in the order of their names. V(0) returns all.
+    description: The maximum number of keys to return, in the order of their names. V(0) returns all keys.
     type: int
     version_added: 1.0.0
     default: 0
   format:
-    description: How to return values. Use V(base64) for those that are not text.
+    description: The format in which values are returned. Use V(base64) for binary values.
     type: str
     choices: [text, json, base64]
     default: text
@@ -60,7 +60,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 kvs:
-  description: The keys with their values, sorted. Empty if there are none.
+  description: The keys with their values, sorted by key. Empty if no key matches.
   returned: success
   type: list
   elements: dict
@@ -70,15 +70,15 @@ kvs:
       type: str
       sample: /app/color
     value:
-      description: Its value.
+      description: The value of the key, in the requested O(format).
       type: raw
       sample: blue
     revision:
-      description: The revision of its last change.
+      description: The revision at which the key was last modified.
       type: int
       sample: 7
 count:
-  description: How many keys there are, also if O(limit) is lower.
+  description: The number of matching keys, even if O(limit) is lower.
   returned: success
   type: int
   version_added: 1.0.0

@@ -11,8 +11,8 @@ module: leader
 short_description: Transfer the leadership of a cluster
 version_added: 0.1.0
 description:
-  - Transfers leadership to a member, or away from one, and waits for the new leader.
-  - Writes pause for some milliseconds during the transfer.
+  - Transfers leadership to a member or away from a member, and waits for the new leader.
+  - Writes pause for a few milliseconds during the transfer.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -29,14 +29,15 @@ options:
   to:
     description:
       - The name or ID of the new leader, which must be a healthy voter.
-      - Defaults to the healthy voter that lags least. One of O(to) and O(away_from) is required.
+      - Defaults to the healthy voter with the smallest lag. One of O(to) and O(away_from) is required.
     type: str
   away_from:
     description:
-      - The name or ID of a member that must not lead. If it is not the leader, nothing is done, even if O(to) is set.
+      - The name or ID of a member that must not be the leader. If this member is not the leader, the module does
+        nothing, even if O(to) is set.
     type: str
   wait_timeout:
-    description: Seconds to retry, and to wait for the new leader.
+    description: The number of seconds to retry the transfer and to wait for the new leader.
     type: float
     default: 10
 notes:
@@ -61,16 +62,16 @@ EXAMPLES = r"""
 
 RETURN = r"""
 leader:
-  description: The resulting leader.
+  description: The leader after the transfer.
   returned: success
   type: dict
   contains:
     name:
-      description: Its name.
+      description: The name of the member.
       type: str
       sample: infra2
     id:
-      description: Its ID, hexadecimal.
+      description: The hexadecimal member ID.
       type: str
       sample: 8e9e05c52164694d
 previous:
@@ -79,28 +80,28 @@ previous:
   type: dict
   contains:
     name:
-      description: Its name.
+      description: The name of the member.
       type: str
       sample: infra1
     id:
-      description: Its ID, hexadecimal.
+      description: The hexadecimal member ID.
       type: str
       sample: 91bc3c398fb3c146
 former:
-  description: Another name of RV(previous).
+  description: An alias of RV(previous).
   returned: success
   type: dict
   contains:
     name:
-      description: Its name.
+      description: The name of the member.
       type: str
       sample: infra1
     id:
-      description: Its ID, hexadecimal.
+      description: The hexadecimal member ID.
       type: str
       sample: 91bc3c398fb3c146
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: "The members are: infra1 (8e9e05c52164694d), infra2 (91bc3c398fb3c146)."

@@ -13,8 +13,9 @@ version_added: 0.1.0
 description:
   - Adds a member, promotes it, changes its peer URLs, or removes it.
   - Only changes the member list. Use M(quorum.etcd.server) to start or stop the member's server.
-  - Changes that etcd rejects temporarily are retried for O(wait_timeout), for example in the first five seconds after a
-    server has started. If an answer is lost, the member list is checked before the change is repeated.
+  - If etcd temporarily rejects a change, as it does in the first five seconds after a server has started, the module
+    retries for O(wait_timeout) seconds. If a response is lost, the module checks the member list before it repeats the
+    change.
   - A change waits while another run restarts a server of the cluster.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -37,8 +38,8 @@ options:
   peer_urls:
     description:
       - The peer URLs of the member. An existing member matches if it has exactly these URLs, in any order.
-      - If O(id) is set, these are the new peer URLs of that member. Its server must then listen there, which needs a
-        restart.
+      - If O(id) is set, these are the new peer URLs of that member. The member's server must then be restarted to
+        listen at these URLs.
     type: list
     elements: str
   id:
@@ -47,11 +48,11 @@ options:
     type: str
   state:
     description:
-      - V(learner) adds the member without a vote, unless it exists.
-      - V(voter) promotes an existing learner once its server is healthy and has caught up. If a member is older
-        than 3.5.20, which cannot promote learners safely, a new member is added as a voter at once.
-      - V(absent) removes the member, if the remaining healthy voters are a quorum. If it is the leader, leadership is
-        transferred first.
+      - V(learner) adds the member as a learner, which does not vote, unless the member already exists.
+      - V(voter) promotes an existing learner once its server is healthy and has caught up. etcd before 3.5.20 cannot
+        promote learners safely, so if any member runs such a version, a new member is added directly as a voter.
+      - V(absent) removes the member, if the remaining healthy voters form a quorum. If the member is the leader,
+        leadership is transferred first.
     type: str
     choices:
       - learner
@@ -59,7 +60,7 @@ options:
       - absent
     default: learner
   allow_downtime:
-    description: Change the peer URLs even if the cluster cannot spare the member until it has restarted.
+    description: Whether to change the peer URLs even if the cluster loses its quorum until the member has restarted.
     type: bool
     default: false
   unless_healthy:
@@ -69,12 +70,13 @@ options:
     version_added: 1.1.0
   config_dir:
     description:
-      - The configuration directory of an instance on this host. Its last changes, which the playbook C(status) shows,
-        then name the removed member. See RV(quorum.etcd.server_info#module:server.files.past_changes).
+      - The configuration directory of an instance on this host. If set, the removal of a member is recorded there, and
+        the playbook C(quorum.etcd.status) lists it among the last changes. See
+        RV(quorum.etcd.server_info#module:server.files.past_changes).
     type: path
     version_added: 1.1.0
   run:
-    description: A hexadecimal ID of the run, which is noted with this change.
+    description: The hexadecimal ID of the run, which is recorded with the change.
     type: str
     version_added: 1.1.0
   wait_timeout:
@@ -100,7 +102,7 @@ EXAMPLES = r"""
     state: learner
   register: joining
 
-- name: Promote it once it is running and has caught up
+- name: Promote the member once it is running and has caught up
   quorum.etcd.member:
     endpoints: http://192.0.2.11:2379
     peer_urls: http://192.0.2.14:2380
@@ -124,57 +126,58 @@ EXAMPLES = r"""
 
 RETURN = r"""
 member:
-  description: The resulting member.
+  description: The member after the change.
   returned: success, if the member exists
   type: dict
   contains: &member
     id:
-      description: Its hexadecimal ID. Empty in check mode if it would be added.
+      description: The hexadecimal member ID. Empty in check mode if the member would be added.
       type: str
       sample: 8e9e05c52164694d
     name:
-      description: Its name, empty until it has started.
+      description: The name of the member. Empty until the member has started.
       type: str
       sample: infra4
     peer_urls:
-      description: The URLs for other members.
+      description: The URLs at which other members reach the member.
       type: list
       elements: str
       sample: ["http://192.0.2.14:2380"]
     client_urls:
-      description: The URLs for clients, empty until it has started.
+      description: The URLs at which clients reach the member. Empty until the member has started.
       type: list
       elements: str
       sample: []
     is_learner:
-      description: Whether it is a learner, which has no vote.
+      description: Whether the member is a learner, which does not vote.
       type: bool
       sample: true
     started:
-      description: Whether it has ever started.
+      description: Whether the member has ever started.
       type: bool
       sample: false
 members:
-  description: The resulting member list.
+  description: The member list after the change.
   returned: success
   type: list
   elements: dict
   contains: *member
 initial_cluster:
   description:
-    - The resulting members in the format of C(ETCD_INITIAL_CLUSTER), for the first start of a new one.
-    - Members that have never started, and those that share a name, have their ID as the name, as etcd only compares the
-      URLs of other members.
+    - The member list after the change, in the format of C(ETCD_INITIAL_CLUSTER). Use it for the first start of a new
+      member.
+    - Members that have never started, and members that share a name, are listed with their ID as the name. This works
+      because etcd only compares the URLs of the other members.
   returned: success
   type: str
   sample: infra1=http://192.0.2.11:2380,infra4=http://192.0.2.14:2380
 waited:
-  description: Seconds since the change was first not possible.
+  description: The number of seconds that the module waited for the change to become possible.
   returned: success
   type: float
   sample: 4.9
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: "Restore or remove these members first: infra2 (unreachable)."

@@ -7,10 +7,10 @@ DOCUMENTATION:
   short_description: Validate the variables of a host, and gather its observed and desired state
   version_added: 0.1.0
   description:
-    - Validates the variables like M(quorum.etcd.validate), runs M(quorum.etcd.server_info) on the host, and then
-      evaluates the variables that describe the desired member, as some of them depend on the observed state.
-    - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. M(quorum.etcd.plan) and
-      M(quorum.etcd.status) read its result, which must be registered as C(__etcd_observed).
+    - Validates the variables as M(quorum.etcd.validate) does, and runs M(quorum.etcd.server_info) on the host. Then
+      evaluates the variables that describe the desired member, because some of them depend on the observed state.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
+    - Register the result as C(__etcd_observed), where M(quorum.etcd.plan) and M(quorum.etcd.status) read it.
   extends_documentation_fragment:
     - quorum.etcd._instance
     - quorum.etcd._connection
@@ -21,25 +21,28 @@ DOCUMENTATION:
   options:
     spec:
       description:
-        - The name of the variable that maps fields of the spec to variables with other names. A field C(data_dir) comes
-          from C(etcd_data_dir) otherwise.
-        - Variables can use the observed state as C(__etcd_observed). The other options follow from them if not set.
+        - The name of a variable that maps fields of RV(spec) to the variables that provide their values. A field that
+          is not mapped comes from the variable with the prefix C(etcd_), such as C(etcd_data_dir) for the field
+          C(data_dir).
+        - These variables can refer to the observed state as C(__etcd_observed). Options of this module that are not set
+          are derived from the variables.
       type: str
       required: true
     validated:
-      description: Whether the run has validated the variables before.
+      description: Whether the variables have already been validated in this run.
       type: bool
       default: false
     for_status:
       description:
         - Whether the result is only for M(quorum.etcd.status).
-        - If V(true), only the variables that a status needs are validated and evaluated, RV(spec) has only the cluster,
-          the version and the name, and the module also verifies the last backup and measures the server.
+        - If V(true), only the variables that a status needs are validated and evaluated, and RV(spec) only contains the
+          cluster, the version and the name. The module then also verifies the last backup and measures the performance
+          of the server.
       type: bool
       default: false
     earlier:
       description:
-        - A result from earlier in the same run. If it is of the same running server, the host is not observed again.
+        - An earlier result from the same run. If it describes the same running server, the host is not observed again.
       type: dict
     version:
       description:
@@ -52,11 +55,13 @@ DOCUMENTATION:
       description: See O(quorum.etcd.server_info#module:package).
       type: str
     installs_client:
-      description: Whether the role installs the library for gRPC, so that the host must have the right one.
+      description:
+        - Whether the role installs the Python library for gRPC. If so, the module checks that the host has the right
+          version.
       type: bool
       default: false
     restic:
-      description: The variables of restic with their values, with which the timer for snapshots is compared.
+      description: The environment variables of restic. They are needed to check whether the backup timer is up to date.
       type: dict
       default: {}
   author:
@@ -81,7 +86,7 @@ RETURN:
     type: dict
     sample: {"nonce": "6f1d0c3b9a57e482"}
   spec:
-    description: The values of the variables, by field.
+    description: The desired state of the member, as a mapping of fields to the values of the variables.
     returned: success
     type: dict
     sample: {"cluster": "etcd", "name": "etcd1", "address": "192.0.2.11"}
@@ -91,7 +96,8 @@ RETURN:
     type: str
     sample: 192.0.2.11
   pipelining:
-    description: Whether the host takes modules through the connection. The role then runs all others in the same way.
+    description:
+      - Whether Ansible's pipelining is used for the host. The role uses the same setting for its other modules.
     returned: success
     type: bool
     sample: true
@@ -101,7 +107,8 @@ RETURN:
     type: str
     sample: 3.6.16
   follows:
-    description: Whether the version of this host depends on that of its cluster.
+    description:
+      - Whether the desired version of this host is provisional, because it has to follow the version of the cluster.
     returned: success
     type: bool
     sample: false

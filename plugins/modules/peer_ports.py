@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: peer_ports
-short_description: Verify that a new member can reach the others, and that its disk is fast
+short_description: Verify that a new member can reach its peers and has a fast disk
 version_added: 0.1.0
 description:
-  - Connects to the peer ports of other members, to all at the same time. Fails if one of them is closed for this host.
-  - Works before any server has started. A connection that is refused shows that packets arrive, so the port counts as
-    open. A firewall that refuses connections in the same way as a host without a server is therefore not found.
-  - Can also measure the disk on which etcd is going to have its log. A slow one is a warning, not a failure.
+  - Connects to the peer ports of the other members in parallel. Fails if one of these ports is blocked for this host.
+  - Works before any server has started. A refused connection shows that packets arrive, so the port counts as open. The
+    module therefore cannot detect a firewall that refuses connections in the same way as a host without a server.
+  - Can also measure the latency of the disk that will hold the WAL. A slow disk causes a warning, not a failure.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
@@ -25,7 +25,7 @@ options:
     required: true
   peers:
     description:
-      - The peer URLs of other members, by the names of their hosts.
+      - The peer URLs of the other members, keyed by the names of their hosts.
       - A host name that cannot be resolved counts as reachable.
     type: dict
     required: true
@@ -35,9 +35,9 @@ options:
     default: 5
   log_dir:
     description:
-      - The directory in which etcd is going to have its log. It need not exist yet.
-      - For half a second to three seconds, the module stores writes there as etcd does. There is a warning if 1 % of
-        them take 10 ms or more, or 50 ms if the processors are busy.
+      - The directory that will hold the WAL. It does not have to exist yet.
+      - The module writes to this disk and calls C(fdatasync), as etcd does, for between 0.5 and 3 seconds. It warns if
+        the 99th percentile of the latency is 10 ms or more, or 50 ms or more if the CPUs are busy.
     type: path
     version_added: 1.1.0
 author:
@@ -58,18 +58,18 @@ EXAMPLES = r"""
 
 RETURN = r"""
 closed:
-  description: Why each closed port cannot be reached, by the name of its host.
+  description: The reason why each blocked port cannot be reached, keyed by the name of its host.
   returned: failure
   type: dict
   sample: {"etcd3": "timed out"}
 disk:
-  description: How long the disk took to store writes. V(null) if they could not be made.
+  description: The write latency of the disk. V(null) if the module could not write to the disk.
   returned: success and O(log_dir) is set
   type: dict
   version_added: 1.1.0
   contains:
     directory:
-      description: The existing directory with the writes.
+      description: The directory that was measured, which is O(log_dir) or its closest existing parent.
       type: str
       sample: /var/lib
     writes:
@@ -77,11 +77,11 @@ disk:
       type: int
       sample: 4096
     percentile:
-      description: The seconds within which 99 % of them were stored.
+      description: The 99th percentile of the latency, in seconds.
       type: float
       sample: 0.0017
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Open it for all members.

@@ -7,19 +7,21 @@ DOCUMENTATION:
   short_description: Plan the changes to all clusters of a run
   version_added: 0.1.0
   description:
-    - Finds out which hosts belong to the same cluster, validates the desired state of each cluster, compares it with
-      the observed state, and plans the turns that lead to it. Prints the plans. It never changes anything on hosts.
+    - Groups the hosts into clusters, validates the desired state of each cluster, and compares it with the observed
+      state. Then plans the turns that lead to the desired state, and prints the plans. A turn is a batch of steps that
+      run at the same time.
+    - Never changes anything on the hosts.
     - If a plan is not safe, M(quorum.etcd.host_plan) fails on the hosts of that cluster with the reason and a remedy.
-      Other clusters go on.
-    - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. It reads the results of
-      M(quorum.etcd.observe) of all hosts, and their variables. Use it with C(run_once).
-    - Fails if the play's strategy lets hosts run ahead of others.
+      The run continues for the other clusters.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
+    - Reads the variables of all hosts and their results of M(quorum.etcd.observe). The task needs C(run_once).
+    - Fails if the play uses a strategy that lets hosts run ahead of others, such as C(free).
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     operation:
-      description: What to plan. V(converge) brings the clusters to the desired state.
+      description: The operation to plan. V(converge) brings the clusters to the desired state.
       type: str
       choices: [converge, backup, defragment, usage, restore, destroy, switchover, failover]
       default: converge
@@ -27,7 +29,7 @@ DOCUMENTATION:
       description:
         - All inventory hosts that may be members, of any number of clusters. Hosts with the same C(etcd_cluster_name)
           are one cluster.
-        - Hosts that are not in the play count as unreachable members, so that a limit never shrinks a cluster.
+        - Hosts that are not in the play count as unreachable members, so that C(--limit) never shrinks a cluster.
       type: list
       elements: str
       required: true
@@ -43,19 +45,20 @@ DOCUMENTATION:
       type: str
       default: __etcd_spec
     plans:
-      description: The variable that this result is registered as.
+      description: The name of the variable in which the result of this task is registered.
       type: str
       default: __etcd_plans
     again:
       description:
-        - Whether to plan what is left, for clusters that this run has changed and observed again. A failure then
-          reports that there were no further changes, and O(operation) is V(converge). That is how a restore continues.
+        - Whether to plan the remaining changes for clusters that this run has already changed and then observed again.
+          A restore continues in this way.
+        - If V(true), O(operation) is always V(converge), and a failure reports that no further changes were made.
       type: bool
       default: false
     client_installed:
       description:
-        - Whether hosts that lacked the library for gRPC have it now. Otherwise RV(tasks) install it, and nothing is
-          planned yet.
+        - Whether the Python library for gRPC has now been installed on the hosts that lacked it. If V(false) and a host
+          lacks the library, RV(tasks) installs it, and nothing else is planned yet.
       type: bool
       default: false
   author:
@@ -78,27 +81,27 @@ RETURN:
     sample: "cluster etcd: nothing to do"
   hosts:
     description:
-      - What each host needs of its cluster's plan, by host, without those that have nothing to do. It has the fields of
-        C(HostPlan) in C(plugins/plugin_utils/_planner/plan.py).
-      - If the cluster was refused, C(failed) is true, and there are C(msg) and C(refusals).
+      - Each host's part of the plan, keyed by host. Hosts that have nothing to do are omitted. Each part has the fields
+        of C(HostPlan) in C(plugins/plugin_utils/_planner/plan.py).
+      - If the cluster was refused, C(failed) is true, and C(msg) and C(refusals) give the reasons.
     returned: success
     type: dict
     sample: {}
   tasks:
     description:
-      - The role's files of tasks that carry out the plans, in their order. All hosts in RV(hosts) run them. C(turn) is
-        the number of a turn.
+      - The task files of the role that carry out the plans, in order. All hosts in RV(hosts) run these files. The field
+        C(turn) is the number of a turn.
     returned: success
     type: list
     elements: dict
     sample: [{"tasks": "install"}, {"tasks": "turn", "turn": 0}]
   number:
-    description: How many such results the run had before this one, from which it continues.
+    description: The number of earlier plans in this run that this plan continues.
     returned: success
     type: int
     sample: 0
   client_urls:
-    description: The client URLs of the hosts' servers, also of those that do not change.
+    description: The client URLs of each host's server, including the servers that do not change.
     returned: success
     type: dict
     sample: {"etcd1": ["http://192.0.2.11:2379"]}

@@ -14,8 +14,8 @@ description:
   - Runs C(etcd gateway) or C(etcd grpc-proxy) as a systemd service that starts at boot. The role
     P(quorum.etcd.proxy#role) provides the unit.
   - Restarts the proxy only if the running process differs from O(unit). This also completes an interrupted run.
-  - If the proxy does not start, the previous one is restored. If none was running, the proxy is stopped.
-  - A service of this name that another tool has set up is neither replaced nor removed. The module fails then.
+  - If the proxy does not start, the previous unit is restored. If no proxy was running before, the service is stopped.
+  - If another tool has set up a service with this name, the module fails, and neither replaces nor removes the service.
 extends_documentation_fragment:
   - quorum.etcd._attributes
 attributes:
@@ -73,9 +73,9 @@ EXAMPLES = r"""
 RETURN = r"""
 actions:
   description:
-    - The actions taken, or in check mode those that would be taken.
-    - V(define) writes the unit, V(enable) enables it at boot, V(restart) starts or restarts it, and V(remove) removes
-      it.
+    - The actions taken, or in check mode the actions that would be taken.
+    - V(define) writes the unit, V(enable) enables the service at boot, V(restart) starts or restarts the service, and
+      V(remove) removes the service.
   returned: success
   type: list
   elements: str
@@ -94,7 +94,7 @@ log:
   type: list
   elements: str
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Check the service's log, and whether another process listens at 127.0.0.1:2379.

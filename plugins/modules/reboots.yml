@@ -4,50 +4,56 @@
 ---
 DOCUMENTATION:
   module: reboots
-  short_description: Plan the reboots of machines
+  short_description: Plan a rolling reboot
   version_added: 1.1.0
   description:
-    - Finds the machines that need a reboot, and an order in which each cluster misses one at a time. Prints the plan.
-    - Part of the entry point C(reboot) of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - Finds the machines that need a reboot, and orders them so that each cluster has only one machine down at a time.
+      Prints the plan.
+    - This module is part of the entry point C(reboot) of the role P(quorum.etcd.etcd#role), and is not meant to be used
+      without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     hosts:
-      description: All inventory hosts that may reboot, of any number of clusters. Without O(plan).
+      description: All inventory hosts that may be rebooted, from any number of clusters. Only used without O(plan).
       type: list
       elements: str
       default: []
     registries:
-      description: Those that run the registries of other clusters.
+      description: The O(hosts) that run the discovery services of other clusters.
       type: list
       elements: str
       default: []
     dns_hosts:
-      description: Those that are DNS servers of members.
+      description: The O(hosts) that are DNS servers for members.
       type: list
       elements: str
       default: []
     without_members:
-      description: Those of the DNS servers that are in no cluster.
+      description: The O(dns_hosts) that belong to no cluster.
       type: list
       elements: str
       default: []
     selected:
-      description: Names of hosts or members, or V(all). By default the machines that need it.
+      description: The names of the hosts or members to reboot, or V(all). Defaults to the machines that need a reboot.
       type: list
       elements: str
       default: []
     with_tasks:
-      description: Whether the user has tasks for each machine, which the controller gets, too, though it does not
-        reboot.
+      description:
+        - Whether the user has provided tasks to run on each machine. If the controller is one of the machines, it runs
+          these tasks too, but is not rebooted.
       type: bool
       default: false
     plan:
-      description: The name of the variable with the result of an earlier call. The host then gets its step in a turn.
+      description:
+        - The name of the variable that contains the result of an earlier call. If set, the module returns the host's
+          step in O(turn).
       type: str
     turn:
-      description: The number of that turn. With V(0), the host fails if its cluster cannot spare a machine.
+      description:
+        - The number of the turn. In turn V(0), the host fails if its cluster would lose its quorum during a reboot.
       type: int
       default: 0
   author:
@@ -66,22 +72,22 @@ RETURN:
     type: str
     sample: "cluster etcd: no machine needs a reboot"
   turns:
-    description: How many turns there are.
+    description: The number of turns.
     returned: without O(plan)
     type: int
     sample: 2
   steps:
-    description: What each host does, by host.
+    description: The step of each host, keyed by host.
     returned: without O(plan)
     type: dict
     sample: {}
   refused:
-    description: Why nothing is changed in the cluster of a host, by host.
+    description: The reason why a host's cluster was refused and is not changed, keyed by host.
     returned: without O(plan)
     type: dict
     sample: {}
   step:
-    description: What the host does in this turn, empty for nothing.
+    description: The host's step in this turn. Empty if the host has nothing to do.
     returned: with O(plan)
     type: dict
     sample: {}

@@ -11,12 +11,13 @@ module: reconnect
 short_description: Reconnect the members of a cluster whose addresses have changed
 version_added: 0.1.0
 description:
-  - Brings a cluster together that has lost its quorum since too many of its members have new addresses. etcd keeps the
-    peer URLs of all members in its data, and changes them only with a quorum.
-  - Runs the data of one member with a temporary server that reaches the others at their present peer URLs. They elect a
-    leader, and the member list is changed. No write is lost, and all members keep their IDs.
-  - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. The other members must run at their
-    present addresses, and this one must have the newest log.
+  - Recovers a cluster that has lost its quorum because too many of its members have new addresses. etcd stores the peer
+    URLs of all members in its data, and can only change them with a quorum.
+  - Starts a temporary server on the data of one member. This server reaches the other members at their new peer URLs,
+    so the members elect a leader, and the module can update the member list. No write is lost, and all members keep
+    their IDs.
+  - The other members must be running at their new addresses, and this member must have the newest Raft log.
+  - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -32,26 +33,26 @@ attributes:
     support: full
 options:
   release:
-    description: The release of the member, a directory or an image.
+    description: The etcd release of the member, as a directory or an image.
     type: str
     required: true
   environment:
-    description: The environment of the member's server.
+    description: The environment variables of the member's server.
     type: dict
     required: true
   unit:
-    description: The member's unit, which may map paths into a container.
+    description: The content of the member's unit, which may map paths into a container.
     type: str
     required: true
   group:
     description: The group that owns the data.
     type: str
   peer_urls:
-    description: The present peer URLs of the members, by ID.
+    description: The new peer URLs of the members, keyed by member ID.
     type: dict
     required: true
   start_timeout:
-    description: How many seconds to wait for a quorum.
+    description: The number of seconds to wait for a quorum.
     type: float
     default: 120
 author:
@@ -73,7 +74,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was done.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str

@@ -13,9 +13,10 @@ version_added: 0.1.0
 description:
   - Installs C(etcd), C(etcdctl) and, from 3.5 on, C(etcdutl) of one version into a separate directory, from the first
     source that provides them.
-  - Verifies the sha256 of every archive before unpacking it. If it does not match, the next source is tried.
-  - Creates the directory atomically, by a rename. An existing release is verified by the sha256 of each program,
-    without contacting a source. If it is incomplete or was changed, it is replaced.
+  - Verifies the SHA-256 checksum of every archive before unpacking it. If the checksum does not match, the next source
+    is tried.
+  - Creates the directory atomically, by a rename. An existing release is verified by the SHA-256 checksum of each
+    binary, without contacting a source. If the release is incomplete or was changed, it is replaced.
   - Concurrent runs for the same directory are safe.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -42,7 +43,8 @@ options:
     required: true
   owner:
     description:
-      - The user of the etcd service. Root takes the parent of O(dest) over from this user before it installs a release.
+      - The user of the etcd service. If the parent directory of O(dest) belongs to this user, its owner is changed to
+        root before a release is installed.
       - If any other user can change that directory, the module fails.
     type: str
     default: etcd
@@ -64,22 +66,24 @@ options:
       - https://storage.googleapis.com/etcd
   passwords_from:
     description:
-      - URLs with the passwords for those O(sources) that have V(********) as their password.
-      - The action plugin moves passwords from O(sources) to this option, so that they are not logged. Tasks need not
-        set it.
+      - URLs that contain the passwords for the O(sources) whose password is V(********).
+      - The action plugin moves passwords from O(sources) to this option, so that they are not logged. You do not need
+        to set it.
     type: list
     elements: str
     version_added: 1.1.0
   checksums:
     description:
-      - The sha256 of archives, by version and architecture.
-      - These take precedence over the upstream checksums in this collection, and those over the C(SHA256SUMS) beside
-        the archive. An archive without a known checksum is never used.
+      - The SHA-256 checksums of archives, keyed by version and architecture.
+      - The module looks for a checksum in this option first, then in the upstream checksums that the collection
+        includes, and then in the file C(SHA256SUMS) next to the archive. An archive without a known checksum is never
+        used.
       - Builds with V(go) are verified by Go's checksum database instead.
     type: dict
   arch:
     description:
-      - The architecture as in the names of upstream's archives, such as V(amd64). Defaults to that of the host.
+      - The architecture, as in the names of the upstream archives, such as V(amd64). Defaults to the architecture of
+        the host.
     type: str
   timeout:
     description:
@@ -90,8 +94,8 @@ options:
   cache:
     description:
       - A directory in which downloaded and built archives are kept. It is tried before the O(sources).
-      - It has the layout of a mirror, so it can be served as one. Builds are kept in its subdirectory C(go), and only
-        used if V(go) is one of the O(sources).
+      - The cache has the layout of a mirror, so you can serve it as a mirror. Builds are kept in the subdirectory
+        C(go), and are only used if V(go) is one of the O(sources).
     type: path
 author:
   - The quorum.etcd authors (@quorum-etcd)
@@ -143,7 +147,7 @@ arch:
   type: str
   sample: amd64
 binaries:
-  description: The path of each program, by name. C(etcdutl) exists from 3.5 on.
+  description: The path of each binary, keyed by name. C(etcdutl) exists from etcd 3.5 on.
   returned: success
   type: dict
   sample:
@@ -153,18 +157,18 @@ binaries:
 source:
   description:
     - The source of the installed release, V(go) if it was built.
-    - Empty in check mode if the release is not installed yet. The last of the RV(attempts) then has the source.
+    - Empty in check mode if the release is not installed yet. The last item of RV(attempts) then names the source.
   returned: success
   type: str
   sample: https://storage.googleapis.com/etcd
 checksum:
-  description: The sha256 of the release's archive, empty if there was none.
+  description: The SHA-256 checksum of the release's archive. Empty if there was no archive.
   returned: success
   type: str
   sample: ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5
 attempts:
   description: The sources that were tried, in order. Empty if the release was already installed.
-  returned: success, and failure where sources were tried
+  returned: success, and failure if sources were tried
   type: list
   elements: dict
   contains:
@@ -173,33 +177,33 @@ attempts:
       type: str
       sample: https://github.com/etcd-io/etcd/releases/download
     ok:
-      description: Whether it provided the release.
+      description: Whether the source provided the release.
       type: bool
       sample: false
     reason:
-      description: Why it did not.
+      description: The reason why the source did not provide the release.
       type: str
       sample: SHA256SUMS timed out after 10 s
 waiting:
-  description: Whether the work goes on in the background, see O(return_after).
+  description: Whether the work continues in the background, see O(return_after).
   returned: after O(return_after) seconds
   type: bool
   version_added: 1.1.0
   sample: true
 job:
-  description: What O(job) gets in the next call.
+  description: The ID of the background job. Pass it as O(job) in the next call.
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
   sample: quorum.etcd-5f2d1c3b9a5e2468
 progress:
-  description: How far the work is.
+  description: A description of the job's progress.
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
   sample: installs etcd 3.6.16, 12.0 MiB so far
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Set dest to a directory without other files.

@@ -4,12 +4,14 @@
 ---
 DOCUMENTATION:
   module: remedy
-  short_description: Repair the clusters that alerts are about
+  short_description: Repair clusters in response to alerts
   version_added: 1.1.0
   description:
-    - Runs the playbook that helps against the alerts of each cluster, on the controller and with an inventory of its
-      own. If there is none, or if it does not help, it fails with the command that a person has to type.
-    - Part of the rulebook C(quorum.etcd.alerts), and not meant to be used without it.
+    - For each cluster with alerts, runs the playbook that resolves these alerts. The playbook runs on the controller,
+      with the separate inventory in O(inventory).
+    - If there is no such playbook, or if the playbook does not resolve the problem, the module fails with the command
+      that an operator has to run.
+    - This module is part of the rulebook C(quorum.etcd.alerts), and is not meant to be used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
   attributes:
@@ -23,24 +25,28 @@ DOCUMENTATION:
       support: none
   options:
     alerts:
-      description: The C(alerts) of a notification from Alertmanager, as JSON with percent-encoding.
+      description: The C(alerts) of an Alertmanager notification, as percent-encoded JSON.
       type: str
       required: true
     received:
-      description: When the notification was received. Playbooks that have succeeded since then are not run again.
+      description:
+        - The time at which the notification was received. Playbooks that have succeeded since then are not run again.
       type: str
       required: true
     inventory:
-      description: The inventory with the clusters. Alerts of others are ignored. What was run is recorded beside it, in
-        C(.etcd/remedies.json).
+      description:
+        - The inventory that contains the clusters. Alerts for other clusters are ignored.
+        - The playbook runs are recorded in C(.etcd/remedies.json) next to the inventory.
       type: path
       required: true
     alertmanager:
-      description: The URL of an Alertmanager that gets the commands for a person, as the alert C(etcdNeedsPerson).
+      description:
+        - The URL of an Alertmanager. If an operator has to run a command, the module sends the command there as the
+          alert C(etcdNeedsPerson).
       type: str
       default: ""
     check:
-      description: Whether to run playbooks with C(--check), which only shows what they would do.
+      description: Whether to run the playbooks with C(--check), as a dry run.
       type: bool
       default: false
   author:
@@ -53,7 +59,7 @@ EXAMPLES: |
       inventory: /srv/inventory/inventory.yml
 RETURN:
   msg:
-    description: What a person has to do, with the command; empty if there is nothing.
+    description: What an operator has to do, including the command to run. Empty if no action is needed.
     returned: always
     type: str
     sample: "etcd cluster main: etcdInsufficientMembers: data or the quorum are at stake, so nothing was done."

@@ -11,16 +11,16 @@ module: resolv_conf
 short_description: Configure the nameservers of a host
 version_added: 0.1.0
 description:
-  - Replaces C(/etc/resolv.conf), regardless of what manages it, be it systemd-resolved, resolvconf, NetworkManager, a
-    DHCP client, a container engine or an administrator.
+  - Replaces C(/etc/resolv.conf), regardless of whether systemd-resolved, resolvconf, NetworkManager, a DHCP client, a
+    container engine or an administrator manages the file.
   - Keeps the previous file, or link, as C(/etc/resolv.conf.previous) and restores it with O(state=absent).
-  - Checks the nameservers before changing anything. They must resolve O(verify_names), and public names if the host
-    could resolve these before. One working nameserver is enough, and the module warns about the others. If none works,
-    the module fails without changes.
+  - Checks the nameservers before changing anything. They must resolve O(verify_names), and also public names if the
+    host could resolve public names before. One working nameserver is enough, and the module warns about the others. If
+    no nameserver works, the module fails without changes.
   - Restores the previous file and fails if the host itself cannot resolve O(verify_names) afterwards.
   - Configures NetworkManager and Debian's dhclient not to overwrite the file, and verifies this in every run. For other
     programs that may overwrite it, a warning explains how to prevent that.
-  - An interrupted run is completed by the next one. Until then, C(/etc/resolv.conf.pending) exists.
+  - The next run completes an interrupted run. Until then, the file C(/etc/resolv.conf.pending) exists.
 extends_documentation_fragment:
   - quorum.etcd._attributes
 attributes:
@@ -42,22 +42,22 @@ options:
     default: present
   nameservers:
     description:
-      - IP addresses of nameservers, in order. Programs only use the first three of the file.
+      - IP addresses of nameservers, in order. Programs only use the first three nameservers in the file.
       - Required if O(state=present).
     type: list
     elements: str
   fallback:
     description:
-      - Whether to add the nameservers of the previous file as a fallback, except for those on this host. If that file
-        only has the stub of systemd-resolved, the nameservers that systemd-resolved uses are added.
+      - Whether to add the nameservers of the previous file as a fallback, except for nameservers on this host. If that
+        file only lists the stub resolver of systemd-resolved, the nameservers that systemd-resolved uses are added.
     type: bool
     default: true
   search:
-    description: The search domains for names without a dot. Defaults to those of the previous file.
+    description: The search domains for names without a dot. Defaults to the search domains of the previous file.
     type: list
     elements: str
   resolver_options:
-    description: The C(options) of C(/etc/resolv.conf). Defaults to those of the previous file.
+    description: The C(options) of C(/etc/resolv.conf). Defaults to the options of the previous file.
     type: list
     elements: str
   verify_names:
@@ -100,7 +100,7 @@ owner:
   type: str
   sample: systemd-resolved
 kind:
-  description: What C(/etc/resolv.conf) was before, one of V(file), V(link), V(mount) and V(missing).
+  description: The previous type of C(/etc/resolv.conf), one of V(file), V(link), V(mount) and V(missing).
   returned: success
   type: str
   sample: link
@@ -116,7 +116,7 @@ nameservers:
   elements: str
   sample: [127.0.0.1, 192.0.2.53]
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Check that it is running, has these records and can reach its upstream nameservers.

@@ -26,14 +26,16 @@ EXAMPLES = r"""
   quorum.etcd.resolv_conf_info:
   register: resolv_conf
 
-- name: Show its owner and nameservers
+- name: Show the program that manages the file, and the upstream nameservers
   ansible.builtin.debug:
     msg: "managed by {{ resolv_conf.owner or 'hand' }}, upstream: {{ resolv_conf.upstream | join(', ') }}"
 """
 
 RETURN = r"""
 kind:
-  description: One of V(file), V(link), V(mount) (a file mounted by a container engine) and V(missing).
+  description:
+    - The type of C(/etc/resolv.conf), one of V(file), V(link), V(mount) (a file mounted by a container engine) and
+      V(missing).
   returned: success
   type: str
   sample: link
@@ -45,7 +47,7 @@ target:
 managed:
   description:
     - Whether the file is managed by M(quorum.etcd.resolv_conf). If so, RV(owner), RV(search), RV(resolver_options) and
-      RV(upstream) describe the previous file, as long as that exists.
+      RV(upstream) describe the previous file, as long as that file exists.
   returned: success
   type: bool
   sample: false
@@ -74,8 +76,8 @@ resolver_options:
   sample: [edns0, trust-ad]
 upstream:
   description:
-    - The upstream nameservers, without those on this host. If the file only has the stub of systemd-resolved, these are
-      the nameservers that systemd-resolved uses.
+    - The upstream nameservers, excluding nameservers on this host. If the file only lists the stub resolver of
+      systemd-resolved, these are the nameservers that systemd-resolved uses.
   returned: success
   type: list
   elements: str

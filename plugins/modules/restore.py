@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore
-short_description: Restore one member of a cluster in steps
+short_description: Run one step of a cluster restore on one host
 version_added: 0.1.0
 description:
-  - Carries out one step of restoring a cluster on one host.
-  - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. The steps of all hosts must be taken
-    in the right order, or members would have different data.
+  - Carries out one step of restoring a cluster on one host. The steps must run in the right order across all hosts, or
+    the members would have different data.
+  - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -24,8 +24,8 @@ attributes:
   check_mode:
     support: full
     details:
-      - V(provided) and V(prepared) do the same as without it, and V(prepared) removes what it has created. So a restore
-        can be rehearsed.
+      - V(provided) and V(prepared) also do their work in check mode, but V(prepared) then removes what it has created.
+        Check mode is therefore a test restore.
   diff_mode:
     support: none
   idempotent:
@@ -35,19 +35,22 @@ attributes:
 options:
   state:
     description:
-      - V(listed) says which clusters have backups in the restic repository and this name, or had members with the
-        addresses in O(identity). It changes nothing and never fails.
-      - V(provided) makes a snapshot, and copies it to O(copy_to), from where Ansible fetches it.
-      - V(prepared) creates the new data of the member beside its present data.
-      - V(placed) stops the server, moves its data aside and the new data into place. The server is not started.
+      - V(listed) reports the clusters that have backups in the restic repository, and that have the name in O(cluster)
+        or had members with the addresses in O(identity). It changes nothing and never fails.
+      - V(provided) obtains a snapshot from O(source) and copies it to O(copy_to), from where Ansible fetches it.
+      - V(prepared) creates the new data of the member in a staging directory next to its current data.
+      - V(placed) stops the server, moves its data aside, and moves the new data into place. It does not start the
+        server.
       - V(verified) writes and reads a key, and compares the data of all members at O(endpoints).
     type: str
     choices: [listed, provided, prepared, placed, verified]
     required: true
   source:
     description:
-      - Where V(provided) gets the snapshot from. V(moment) makes it from the snapshots and the archived log in
-        O(backups), V(restic) from those in a repository.
+      - The source of the snapshot for O(state=provided).
+      - V(file) uses the file in O(snapshot), and V(data) builds the snapshot from the surviving data of a member.
+      - V(moment) builds it from the snapshots and the WAL archive in O(backups), and V(restic) from the backups in a
+        restic repository.
     type: str
     choices: [file, data, moment, restic]
     default: file
@@ -56,31 +59,39 @@ options:
     type: path
   backups:
     description:
-      - The directory with snapshots and the archived log, for V(moment), or with the data that is left, for V(data).
-        That is O(data_dir) by default.
+      - For O(source=moment), the directory that contains the snapshots and the WAL archive.
+      - For O(source=data), the directory that contains the surviving data. Defaults to O(data_dir) in that case.
     type: path
   moment:
-    description: The moment to restore, in seconds since the epoch. By default, it is the latest one.
+    description:
+      - The point in time to restore, in seconds since the epoch. Defaults to the latest point that can be restored.
     type: float
   complete:
     description:
-      - Whether the log should be archived until now. If it ends more than a minute ago, nothing is restored.
+      - Whether the WAL archive must reach up to the current time. If V(true) and the archive ends more than a minute
+        ago, the module fails and restores nothing.
     type: bool
     default: false
   copy_to:
-    description: A directory of the connecting user.
+    description:
+      - The directory to which O(state=provided) copies the snapshot. It must belong to the user that Ansible connects
+        as.
     type: path
   keep:
-    description: Whether the snapshot that V(provided) makes stays on the host, where V(prepared) takes it.
+    description:
+      - Whether O(state=provided) keeps the snapshot that it builds on the host, and O(state=prepared) uses that
+        snapshot.
     type: bool
     default: false
     version_added: 1.1.0
   size:
-    description: The size of a snapshot in bytes. V(prepared) then only verifies that there is space for it.
+    description:
+      - The size of a snapshot in bytes. If set, O(state=prepared) only verifies that there is enough space for it.
     type: int
     version_added: 1.1.0
   quota:
-    description: The member's C(quota-backend-bytes). V(prepared) fails if it is too small for the snapshot.
+    description:
+      - The member's C(quota-backend-bytes). O(state=prepared) fails if the quota is too small for the snapshot.
     type: int
     default: 0
     version_added: 1.1.0
@@ -88,35 +99,38 @@ options:
     description: The name of the cluster in the restic repository.
     type: str
   identity:
-    description: The C(ids), C(addresses) and C(members) by which V(provided) knows the backups of the cluster.
+    description:
+      - The C(ids), C(addresses) and C(members) by which O(state=provided) recognizes the backups of the cluster.
     type: dict
     default: {}
     version_added: 1.1.0
   former_ids:
-    description: IDs that V(prepared) notes in the new data, so that the restored cluster knows its earlier backups.
+    description:
+      - The previous IDs of the cluster. O(state=prepared) records them in the new data, so that the restored cluster
+        recognizes its earlier backups.
     type: list
     elements: str
     default: []
     version_added: 1.1.0
   former_end:
-    description: Term and index of the last entry in the log of the data that V(prepared) restores.
+    description: The Raft term and index of the last WAL entry of the data that O(state=prepared) restores.
     type: list
     elements: int
     default: [0, 0]
     version_added: 1.1.0
   former_ids_file:
-    description: A file with more of them, which V(provided) has written if O(source) is V(restic).
+    description: A file with additional previous cluster IDs. O(state=provided) writes this file if O(source=restic).
     type: path
     version_added: 1.1.0
   restic:
-    description: Environment variables of restic.
+    description: The environment variables of the restic repository.
     type: dict
     default: {}
   release:
-    description: The release to restore with, a directory or an image.
+    description: The etcd release to restore with, as a directory or an image.
     type: str
   wal_dir:
-    description: The directory of the log, if it is not inside O(data_dir).
+    description: The WAL directory, if it is outside O(data_dir).
     type: path
   group:
     description: The group that owns the data.
@@ -130,22 +144,23 @@ options:
     elements: str
     default: []
   initial_cluster:
-    description: All members of the restored cluster, as for etcd's C(initial-cluster).
+    description: All members of the restored cluster, in the format of etcd's C(initial-cluster).
     type: str
   token:
-    description: A token that no cluster has used.
+    description: The C(initial-cluster-token) of the restored cluster. No cluster may have used this token before.
     type: str
   bump:
-    description: By how much all revisions grow.
+    description: The amount by which the revision of the restored cluster is increased.
     type: int
     default: 0
   rehearse:
-    description: Whether V(prepared) also starts etcd with the snapshot.
+    description: Whether O(state=prepared) also starts a temporary etcd server on the snapshot, as a test restore.
     type: bool
     default: false
   stop_after:
     description:
-      - Peer URLs of members that stop first. A leader that stops last needs no time to find a successor.
+      - The peer URLs of the members that should stop before this member. If the leader stops last, it spends no time on
+        a leadership transfer.
     type: list
     elements: str
     default: []
@@ -154,7 +169,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Rehearse a restore on one host
+- name: Test a restore on one host
   quorum.etcd.restore:
     state: prepared
     snapshot: /var/backups/etcd/etcd-20261217T160000Z-infra1.db
@@ -169,19 +184,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was done.
+  description: The actions taken, or in check mode the actions that would be taken.
   returned: success
   type: list
   elements: str
   sample: ["restore /var/lib/etcd, the former data is in /var/lib/etcd.aside-20261217T160000Z"]
 revision:
   description: The revision of the last write in the snapshot.
-  returned: if the restore was rehearsed
+  returned: if O(state=prepared) and O(rehearse=true)
   type: int
   sample: 53201
 snapshot:
-  description: The snapshot, as RV(quorum.etcd.snapshot#module:snapshot) describes it.
-  returned: if O(state) is V(provided) and it was made from the archived log
+  description: The snapshot, in the format of RV(quorum.etcd.snapshot#module:snapshot).
+  returned: if O(state=provided) and the snapshot was built from the WAL archive
   type: dict
   sample: {"revision": 53201, "time": 1797523200.0, "proven": true, "problem": ""}
 kept:
@@ -192,8 +207,9 @@ kept:
   version_added: 1.1.0
 progress:
   description:
-    - Whose snapshot it is, if it comes from the restic repository, which other clusters have backups there, and how to
-      restore one of them instead. It also names a backup that has a later time than the snapshot, but a lower revision.
+    - A message about the backups in the restic repository. It names the cluster that the snapshot belongs to and the
+      other clusters that have backups there, and says how to restore one of those clusters instead.
+    - It also names any backup that has a later time than the snapshot, but a lower revision.
   returned: if O(state) is V(listed) or O(source) is V(restic)
   type: str
   sample: "cluster etcd: the snapshot is that of 9f31c5b1aa3e7d02, infra1"

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore_keys
-short_description: Bring keys back from a snapshot or a moment
+short_description: Restore keys from a snapshot or a point in time
 version_added: 1.1.0
 description:
-  - Writes the keys that begin with one of the O(prefixes) as they are in a snapshot, or were at a moment. The cluster
-    serves meanwhile. Other keys, users and roles stay as they are, and no server restarts.
-  - Keys are written in small transactions. One that others change at the same time is left as they have written it, and
-    returned in RV(conflicts).
-  - After an interruption, run again.
-  - Keys of this collection, below C(/quorum.etcd/), are never written.
+  - Restores the keys that begin with one of the O(prefixes) to their values in a snapshot or at a point in time. The
+    cluster continues to serve clients. Other keys, users and roles are not changed, and no server restarts.
+  - Keys are written in small transactions. If another client changes a key at the same time, the key keeps that
+    client's value and is returned in RV(conflicts).
+  - If the module is interrupted, run it again.
+  - The collection's own keys below C(/quorum.etcd/) are never written.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -34,55 +34,59 @@ attributes:
 options:
   snapshot:
     description:
-      - The path of the snapshot on the host. It may be of any cluster and version of etcd.
-      - Neither programs of etcd nor a user of that time are needed to read it.
-      - Either this or O(moment) is required.
+      - The path of the snapshot on the host. The snapshot can be from any cluster and any version of etcd.
+      - Reading the snapshot requires neither etcd binaries nor the credentials that were valid when it was taken.
+      - One of O(snapshot) and O(moment) is required.
     type: path
   discard:
-    description: Whether to remove the O(snapshot) afterwards.
+    description: Whether to remove the file in O(snapshot) afterwards.
     type: bool
     default: false
     version_added: 1.1.0
   moment:
     description:
-      - Write the keys as they were at this time, such as V(2026-12-21 14:05) or V(2026-12-21T14:05:30Z). Without a time
-        zone, it is the local time of the controller. M(quorum.etcd.snapshot_info) lists which moments there are.
-      - The host must be that of a member, and have an archived log in O(path).
+      - The point in time to which the keys are restored, such as V(2026-12-21 14:05) or V(2026-12-21T14:05:30Z). A time
+        without a time zone is in the time zone of the controller. M(quorum.etcd.snapshot_info) lists the time ranges
+        that can be restored.
+      - The host must run a member, and must have a WAL archive in O(path).
     type: str
   path:
-    description: The directory on the host with snapshots and the archived log, for O(moment).
+    description: The directory on the host that contains the snapshots and the WAL archive. Only used with O(moment).
     type: path
     default: /var/backups/etcd
   cluster:
-    description: The name of the cluster in O(path), for O(moment).
+    description: The name of the cluster in O(path). Only used with O(moment).
     type: str
     default: etcd
   programs:
-    description: As O(quorum.etcd.snapshot#module:programs), for O(moment).
+    description:
+      - The directory with the etcd binaries, see O(quorum.etcd.snapshot#module:programs). Only used with O(moment).
     type: path
   config_dir:
     description:
-      - As O(quorum.etcd.snapshot#module:config_dir), for O(moment).
+      - The configuration directory of the instance, see O(quorum.etcd.snapshot#module:config_dir). Only used with
+        O(moment).
     type: path
   service:
-    description: The service of the instance in O(config_dir). If it is set, its log is first archived until now.
+    description: The service of the instance in O(config_dir). If set, the latest WAL entries are archived first.
     version_added: 1.1.0
     type: str
   prefixes:
-    description: What the names of the keys begin with, such as V(/app/).
+    description: The prefixes of the keys to restore, such as V(/app/).
     type: list
     elements: str
     required: true
   overwrite:
-    description: Whether to write keys that have another value now. Otherwise, only missing keys are written.
+    description: Whether to overwrite keys that now have a different value. If V(false), only missing keys are written.
     type: bool
     default: true
   delete:
-    description: Whether to delete keys that the snapshot does not have.
+    description: Whether to delete keys that have one of the O(prefixes) but are not in the snapshot.
     type: bool
     default: false
 notes:
-  - A key that had a lease comes back without one, so it does not expire. If the key exists, it keeps its present lease.
+  - A key that had a lease is restored without a lease, so it does not expire. A key that still exists keeps its current
+    lease.
 seealso:
   - module: quorum.etcd.snapshot
   - module: quorum.etcd.usage_info
@@ -91,7 +95,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Bring the deleted keys of an application back
+- name: Restore the deleted keys of an application
   quorum.etcd.restore_keys:
     endpoints: http://192.0.2.11:2379
     snapshot: /var/backups/etcd/etcd-20261217T160000Z-infra1.db
@@ -99,7 +103,7 @@ EXAMPLES = r"""
     overwrite: false
   run_once: true
 
-- name: Show what has changed below /app/ since a moment
+- name: Show what has changed below /app/ since a point in time
   quorum.etcd.restore_keys:
     endpoints: http://127.0.0.1:2379
     config_dir: /etc/etcd
@@ -113,61 +117,61 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The result as text.
+  description: A summary of the result.
   returned: success
   type: str
   sample: "1 created: /app/color"
 created:
-  description: Keys that did not exist.
+  description: The keys that were created because they did not exist.
   returned: success
   type: dict
   contains: &keys
     count:
-      description: How many keys there are.
+      description: The number of keys.
       type: int
       sample: 1
     names:
-      description: The first 100 of them. What is not printable text in them is escaped.
+      description: The names of the first 100 keys. Characters that are not printable are escaped.
       type: list
       elements: str
       sample: [/app/color]
 updated:
-  description: Keys that had another value.
+  description: The keys that were overwritten because they had a different value.
   returned: success
   type: dict
   contains: *keys
 deleted:
-  description: Keys that the snapshot does not have, if O(delete=true).
+  description: The keys that were deleted because they are not in the snapshot, if O(delete=true).
   returned: success
   type: dict
   contains: *keys
 surplus:
-  description: Keys that the snapshot does not have, and which were left, if O(delete=false).
+  description: The keys that are not in the snapshot but were kept, if O(delete=false).
   returned: success
   type: dict
   contains: *keys
 newer:
-  description: Keys with another value, which were left, if O(overwrite=false).
+  description: The keys that have a different value but were not overwritten, if O(overwrite=false).
   returned: success
   type: dict
   contains: *keys
 unleased:
-  description: Those of the written keys that had a lease, and no longer have one.
+  description: The restored keys that had a lease in the snapshot and now have no lease.
   returned: success
   type: dict
   contains: *keys
 conflicts:
-  description: Keys that others have changed meanwhile, and which were left.
+  description: The keys that were not restored because another client changed them at the same time.
   returned: success
   type: dict
   contains: *keys
 oversized:
-  description: Keys that are larger than the cluster's C(max-request-bytes), and which were left.
+  description: The keys that were not restored because they are larger than the cluster's C(max-request-bytes).
   returned: success
   type: dict
   contains: *keys
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Log in with a user and its password.

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: role
-short_description: Manage a role of etcd's users
+short_description: Manage a role and its permissions in etcd
 version_added: 0.1.0
 description:
-  - Creates, changes or removes a role of etcd, and its permissions. Users get it from M(quorum.etcd.user).
+  - Creates, changes or removes a role for etcd's role-based access control (RBAC), and manages its permissions.
+  - Use M(quorum.etcd.user) to grant the role to users.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -26,28 +27,28 @@ attributes:
     support: full
 options:
   name:
-    description: The role.
+    description: The name of the role.
     type: str
     required: true
   permissions:
     description:
-      - What users with the role may do, as lists of keys. V(/app/colour) is a key, V(/app/*) all keys that begin with
-        V(/app/), and V(*) every key.
-      - A range is written as C(etcdctl) prints it. V([/a, /c\)) are the keys from V(/a) to before V(/c), and V([/a, \))
-        all from V(/a) on.
-      - Where it is not set, the permissions stay as they are.
+      - The permissions of the role, as lists of keys. V(/app/colour) is a single key, V(/app/*) matches all keys that
+        begin with V(/app/), and V(*) matches every key.
+      - Write a range as C(etcdctl) prints it. V([/a, /c\)) matches the keys from V(/a) up to but excluding V(/c), and
+        V([/a, \)) matches all keys from V(/a) on.
+      - If not set, the permissions are not changed.
     type: dict
     suboptions:
       read:
-        description: Keys that they may read.
+        description: The keys that users with the role may read.
         type: list
         elements: str
       write:
-        description: Keys that they may write and delete.
+        description: The keys that users with the role may write and delete.
         type: list
         elements: str
       readwrite:
-        description: Keys that they may read, write and delete.
+        description: The keys that users with the role may read, write and delete.
         type: list
         elements: str
   append:
@@ -55,7 +56,7 @@ options:
     type: bool
     default: false
   state:
-    description: Whether the role exists. Users lose a role that is removed.
+    description: Whether the role should exist. Removing a role also revokes it from its users.
     type: str
     choices:
       - present
@@ -69,7 +70,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Let an application use its keys, and read what is common
+- name: Let an application write its own keys and read shared keys
   quorum.etcd.role:
     endpoints: http://192.0.2.11:2379
     user: root
@@ -90,13 +91,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 permissions:
-  description: The permissions now, or as they would be in check mode.
+  description: The resulting permissions of the role, or in check mode the permissions that it would have.
   returned: success
   type: dict
   sample:
     readwrite: [/app/*]
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Log in with a user and its password.

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: server
-short_description: Manage an etcd server, one safe update at a time
+short_description: Manage an etcd server and update it safely
 version_added: 0.1.0
 description:
-  - Compares the running server with the desired one. If they differ, it waits until the cluster can spare the member,
-    transfers leadership, writes the files, restarts the server and waits until it is healthy. If that fails, it rolls
-    back to the previous configuration.
-  - An update that was killed at any point is completed by running it again.
-  - Also creates the system user and the data directory. It never deletes data. A data directory without a WAL is moved
-    aside before a first start.
+  - Compares the running server with the desired state. If they differ, the module waits until the cluster keeps its
+    quorum without the member, transfers leadership, writes the files, restarts the server, and waits until the server
+    is healthy. If the update fails, the module rolls back to the previous configuration.
+  - If an update is interrupted at any point, run the module again to complete it.
+  - Also creates the system user and the data directory. The module never deletes data unless O(delete_data=true). A
+    data directory without a WAL is moved aside before a first start.
   - Usually called by the role P(quorum.etcd.etcd#role), which derives the options from a plan for the whole cluster.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -39,29 +39,30 @@ options:
   state:
     description:
       - V(started) runs the server with the given configuration.
-      - V(stopped) stops it, without checking whether the cluster can spare it. Files and data are kept.
-      - V(absent) decommissions a server whose member has been removed. It stops and disables the server, moves its data
-        aside and removes its files, without checking the cluster.
-      - V(unadopted) puts the unit in charge again that ran the server before it was adopted, with the present data, as
-        soon as the cluster can spare the member. If that is not healthy, the server runs as before.
-      - V(away) stops it for a reboot of its machine, as soon as all other members are healthy. Before the machine has
-        rebooted, no other run starts it, for up to an hour.
-      - V(back) starts it again, unless it runs, and waits until it is healthy.
+      - V(stopped) stops the server, without checking whether the cluster keeps its quorum. Files and data are kept.
+      - V(absent) decommissions a server whose member has been removed. It stops and disables the server, moves the data
+        aside, and removes the server's files, without checking the cluster.
+      - V(unadopted) reverts an adoption. As soon as the cluster keeps its quorum without the member, the unit that ran
+        the server before the adoption runs it again, with the current data. If the server does not become healthy under
+        that unit, the change is rolled back.
+      - V(away) drains the server for a reboot of its machine, which means that it stops the server as soon as all other
+        members are healthy. No other run starts the server until the machine has rebooted, for up to an hour.
+      - V(back) starts a drained server if it is not running, and waits until it is healthy.
       - V(away) and V(back) were added in version 1.1.0.
     type: str
     choices: [started, stopped, absent, unadopted, away, back]
     default: started
   last_index:
     description:
-      - With O(state=absent), the highest raft index that the server's log may have. If it has a higher one, the module
-        fails without changes.
-      - This protects a member that has formed since its log was observed, see
+      - With O(state=absent), the highest Raft index that the server's WAL may contain. If the WAL has a higher index,
+        the module fails without changes.
+      - This protects the data of a member whose cluster has formed since the WAL was observed, see
         RV(quorum.etcd.server_info#module:server.data.last_index).
     type: int
   unused:
     description:
-      - With O(state=absent), fail without changes if a client has ever written to the server. Only an etcd with default
-        settings, as packages start it, counts as unused.
+      - With O(state=absent), fail without changes if a client has ever written to the server. A server only counts as
+        unused if it has the default settings with which distribution packages start etcd.
     type: bool
     default: false
   keep_certificates:
@@ -75,9 +76,9 @@ options:
   release:
     description:
       - The directory of the release to run, such as V(/opt/etcd/3.6.16). It must contain C(etcd).
-      - For V(docker) and V(podman) the name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.16). It must have
-        been pulled, see M(quorum.etcd.image). The unit refers to the image's ID, so that a new image with the same
-        name is used only after an update by this module.
+      - For V(docker) and V(podman), the name of the image, such as V(gcr.io/etcd-development/etcd:v3.6.16). The image
+        must have been pulled, see M(quorum.etcd.image). The unit refers to the ID of the image, so a new image with the
+        same name is only used after an update by this module.
       - Required if O(state=started), as are O(version), O(environment) and O(unit).
     type: path
   version:
@@ -85,14 +86,17 @@ options:
     type: str
   environment:
     description:
-      - All settings of a formed member as environment variables, written to C(etcd.env).
-      - To restart the server when something else changes, such as its unit, add a digest of it as another variable.
+      - All settings that the member has once its cluster has formed, as environment variables. They are written to
+        C(etcd.env).
+      - To restart the server when something else changes, such as its unit, add a variable with a digest of that
+        content.
     type: dict
   bootstrap_environment:
     description:
-      - Additional variables for the first start, written to C(bootstrap.env). That file is read after C(etcd.env) and
-        removed once the member has formed.
-      - If omitted, an existing C(bootstrap.env) is kept until then. Ignored for a member that has formed.
+      - Additional variables for the first start, written to C(bootstrap.env). That file is read after C(etcd.env), and
+        is removed once the member is part of a running cluster.
+      - If not set, an existing C(bootstrap.env) is kept until then. The option is ignored after a successful first
+        start.
     type: dict
   bootstrap_secrets:
     description: Like O(bootstrap_environment), for secrets such as C(ETCD_DISCOVERY_PASSWORD).
@@ -100,7 +104,7 @@ options:
   etcdctl_environment:
     description:
       - Variables for C(etcdctl), written to C(etcdctl.env) for shells to source.
-      - The hosts in C(NO_PROXY) are added to the shell's own.
+      - The hosts in C(NO_PROXY) are appended to the C(NO_PROXY) of the shell.
     type: dict
     default: {}
   unit:
@@ -108,7 +112,7 @@ options:
     type: str
     aliases: [definition]
   group:
-    description: The system group of the server. Defaults to the group with the name of O(owner).
+    description: The system group of the server. Defaults to the group that has the same name as O(owner).
     type: str
   enabled:
     description: Whether the server starts at boot.
@@ -116,17 +120,19 @@ options:
     default: true
   phase:
     description:
-      - V(turn) does everything.
-      - If several servers must start together and Ansible has too few forks to run the module on all of them at once,
-        call it with V(start) on every host, which does not wait for the server's health, and then with V(wait) on every
-        host. Use the same options for both.
+      - The part of the update to run. V(turn) runs the whole update. V(start) does not wait until the server is
+        healthy, and V(wait) only waits.
+      - If several servers must start together and Ansible has too few forks to run the module on all hosts at once,
+        call the module with V(start) on every host, and then with V(wait) on every host. Use the same options for both
+        calls.
     type: str
     choices: [turn, start, wait]
     default: turn
   action:
     description:
       - The planned action. V(bootstrap) is a first start, V(start) starts a stopped server, V(restart) restarts a
-        server with other settings, and V(sync_files) only corrects files. V(settle) is another name of V(sync_files).
+        server with changed settings, and V(sync_files) only corrects files, without a restart. V(settle) is an alias of
+        V(sync_files).
       - A server that already runs with the desired configuration is never restarted.
     type: str
     choices: [bootstrap, start, restart, sync_files, settle]
@@ -136,22 +142,24 @@ options:
     type: str
   wait_for_quorum:
     description:
-      - Whether to wait before a restart until the healthy other voters are a quorum without this one.
+      - Whether to wait before a restart until the other healthy voters form a quorum without this member.
       - Does not apply to a server that is down.
     type: bool
     default: true
     aliases: [gated]
   simultaneous:
     description:
-      - Whether other servers of the cluster start at the same time, as in a first start. None of them becomes healthy
-        before a quorum has started, so either run the module on all hosts at once, or use O(phase), which implies this
+      - Whether other servers of the cluster start at the same time, as in a bootstrap. No server becomes healthy until
+        a quorum has started. Therefore, either run the module on all hosts at once, or use O(phase), which implies this
         option.
-      - The module fails for a server that has become healthy in the meantime, instead of restarting it with the others.
+      - If the server has become healthy in the meantime, the module fails instead of restarting it with the others.
     type: bool
     default: false
     aliases: [together]
   allow_downtime:
-    description: Restart the member even if the cluster cannot spare it. Writes then stop until it is back.
+    description:
+      - Whether to restart the member even if the cluster loses its quorum. The cluster then accepts no writes until the
+        member is back.
     type: bool
     default: false
   transfer_to:
@@ -169,16 +177,18 @@ options:
     type: str
   snapshot_index:
     description:
-      - The raft index that a snapshot must cover before O(release) starts. If none does, the previous release is
-        restarted first to take one. etcd 3.7 needs this if 3.5 or older has written to the log, see
-        RV(quorum.etcd.server_info#module:server.data.v2_index), and 3.6 if 3.5 has forgotten promotions, see
+      - The Raft index that a Raft snapshot must cover before O(release) starts. If no snapshot covers this index, the
+        previous release is restarted first to take a snapshot.
+      - etcd 3.7 needs this if etcd 3.5 or older has written to the WAL, see
+        RV(quorum.etcd.server_info#module:server.data.v2_index).
+      - etcd 3.6 needs this if etcd 3.5 has not stored the promotion of a learner, see
         RV(quorum.etcd.server_info#module:server.data.promotion_index).
     type: int
     default: 0
   disarm:
     description:
-      - Once the server is healthy, disarm the cluster's alarm C(NOSPACE) if every member has space left, and verify
-        that the cluster accepts writes again. This grants a lease and revokes it.
+      - Whether to disarm the cluster's C(NOSPACE) alarm once the server is healthy, if every member has enough space.
+        The module then verifies that the cluster accepts writes again, by granting and revoking a lease.
     type: bool
     default: false
   peers:
@@ -187,15 +197,15 @@ options:
     elements: str
     default: []
   gate_timeout:
-    description: Seconds to wait until the cluster can spare the member.
+    description: The number of seconds to wait until the cluster keeps its quorum without the member.
     type: float
     default: 60
   start_timeout:
     description:
-      - Seconds to wait for a server that is not healthy and makes no progress with receiving or reading its data. A
-        server that keeps exiting fails earlier.
-      - Also the seconds to wait for jobs of systemd that delay the start. A start that is still queued then is not
-        cancelled.
+      - The number of seconds to wait for an unhealthy server while it makes no progress in receiving or loading its
+        data. The module fails earlier if the server keeps exiting.
+      - Also the number of seconds to wait for systemd jobs that delay the start. If the start is still queued after
+        this time, it is not cancelled.
     type: float
     default: 120
   return_after:
@@ -208,52 +218,56 @@ options:
     default: 0
   job:
     description:
-      - If the data has to be copied to another file system and that takes longer than O(return_after), the module
-        returns RV(job), and the copy goes on in the background. The next call with that job waits for it.
+      - The ID of a background job to wait for.
+      - If the data has to be copied to another file system and the copy takes longer than O(return_after), the module
+        returns RV(job), and the copy continues in the background. Pass that ID in the next call.
     type: str
     version_added: 1.1.0
   failed_peers:
     description:
-      - Names of members that failed to start, if the others cannot form a quorum. The module then fails at once if the
-        server is not healthy.
+      - The names of the members that failed to start. Set this option if the remaining members cannot form a quorum.
+        The module then fails immediately if the server is not healthy.
     type: list
     elements: str
     default: []
   last_change:
     description:
-      - The time of the last of RV(quorum.etcd.server_info#module:server.files.past_changes) when the update was
-        planned, V(0) without any.
-      - If another O(run) has changed the server since then, to something other than these options, the module fails
+      - The time of the newest entry in RV(quorum.etcd.server_info#module:server.files.past_changes) when the update was
+        planned, or V(0) if there was no entry.
+      - If another O(run) has changed the server since then, and the server differs from these options, the module fails
         without changes.
     type: float
     version_added: 1.1.0
   run:
-    description: A hexadecimal ID of the run, which is noted with its changes.
+    description: The hexadecimal ID of the run, which is recorded with its changes.
     type: str
     version_added: 1.1.0
   fence_record:
     description:
-      - With O(state=started), the former members and IDs of the cluster that fencing has to know, as in
-        RV(quorum.etcd.server_info#module:server.fence.record).
-      - If this is set, the unit that checks the running member is also started if it is missing or outdated.
+      - With O(state=started), the previous members and IDs of the cluster, which fencing needs. The format is described
+        in RV(quorum.etcd.server_info#module:server.fence.record).
+      - If set, the module also starts the fencing unit that checks the running member, if that unit is missing or
+        outdated.
     type: dict
     version_added: 1.1.0
   former_boot:
     description:
-      - With O(state=back), the boot ID that the machine had before, see
-        RV(quorum.etcd.server_info#module:server.system.boot_id). If it still has that, nothing is changed, and the
-        module fails.
+      - With O(state=back), the boot ID of the machine before the reboot, see
+        RV(quorum.etcd.server_info#module:server.system.boot_id). If the machine still has this boot ID, the module
+        fails without changes.
     type: str
     version_added: 1.1.0
   reason:
     description:
-      - Why the server is changed, for the last changes that C(quorum.etcd.status) shows. Defaults to what was done.
+      - The reason for the change, which the playbook C(quorum.etcd.status) shows among the last changes. Defaults to
+        the actions taken.
     type: str
     version_added: 1.1.0
   host_tool:
     description:
-      - The host tool in Base64, which the module installs in O(release_dir) for the command C(etcd-away).
-      - The action plugin sets this option. Tasks need not set it.
+      - The host tool, encoded in Base64. The module installs this Python zipapp in O(release_dir) for the command
+        C(etcd-away).
+      - The action plugin sets this option. You do not need to set it.
     type: str
     version_added: 1.1.0
 notes:
@@ -268,7 +282,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Change a setting of one server once the cluster can spare it
+- name: Change a setting of one server without losing the quorum
   quorum.etcd.server:
     service: etcd
     config_dir: /etc/etcd
@@ -306,7 +320,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: The actions taken, or in check mode those that would be taken, in order.
+  description: The actions taken, or in check mode the actions that would be taken, in order.
   returned: success, and when the server did not become healthy
   type: list
   elements: str
@@ -315,21 +329,21 @@ actions:
     - write /etc/etcd/etcd.env
     - restart etcd
 changes:
-  description: Differences between the running process and the desired one.
+  description: The differences between the running process and the desired state.
   returned: success, and when the server did not become healthy
   type: list
   elements: dict
   contains:
     key:
-      description: The environment variable, or V(executable).
+      description: The name of the environment variable, or V(executable).
       returned: always
       type: str
     before:
-      description: The running value, null if it was not set.
+      description: The value in the running process, V(null) if the variable was not set.
       returned: always
       type: str
     after:
-      description: The desired value, null if it is not to be set.
+      description: The desired value, V(null) if the variable should not be set.
       returned: always
       type: str
   sample:
@@ -352,15 +366,15 @@ waiting:
   type: bool
   sample: false
 job:
-  description: The copy of the data that goes on in the background, see O(job).
+  description: The ID of the background job that copies the data, see O(job).
   returned: while the data is copied to another file system
   type: str
   version_added: 1.1.0
   sample: quorum.etcd-0f3a5c7e9b1d2f46
 progress:
   description:
-    - How far a server is that receives or reads its data, or whose data is copied to another file system, if
-      RV(waiting=true). Empty if it does nothing.
+    - If RV(waiting=true), the progress of the server in receiving or loading its data, or the progress of the copy to
+      another file system. Empty if there is no such activity.
   returned: success
   type: str
   version_added: 1.1.0
@@ -377,8 +391,10 @@ notes:
   elements: str
   sample: []
 temporary:
-  description: Whether nothing was changed since the cluster cannot spare the server now, or another run changes it.
-  returned: when it was refused for that
+  description:
+    - Whether the module changed nothing for a temporary reason. Either the cluster would currently lose its quorum
+      without the server, or another run is making changes.
+  returned: when the update was refused for such a reason
   type: bool
   version_added: 1.1.0
 log:
@@ -391,7 +407,7 @@ rolled_back:
   returned: when the server did not become healthy
   type: bool
 put_back:
-  description: Another name of RV(rolled_back).
+  description: An alias of RV(rolled_back).
   returned: when the server did not become healthy
   type: bool
 """

@@ -14,8 +14,8 @@ description:
   - Gathers facts about one instance of etcd on a host, including the machine, releases, files, service, running
     process, data directory, and the server's own status.
   - Does not fail if something is down, missing or unreadable.
-  - An unreadable file is returned as an empty one, and unreadable data as V(initialised) with a
-    RV(server.data.problem). Run as root to read everything.
+  - An unreadable file is returned as an empty file. An unreadable data directory is returned as V(initialised), with
+    the reason in RV(server.data.problem). Run the module as root to read everything.
   - Secrets in environments are shown as C(***).
 extends_documentation_fragment:
   - quorum.etcd._instance
@@ -27,19 +27,19 @@ extends_documentation_fragment:
 options:
   any_service:
     description:
-      - If O(service) does not run an etcd server, describe the one that another systemd service runs, with the default
-        directories for its name. See RV(server.service).
-      - If there are several, O(service) is described, and RV(services) lists them.
+      - Whether to look for another systemd service that runs an etcd server, if O(service) does not run one. The module
+        then describes that server, with the default directories for its service name. See RV(server.service).
+      - If there are several such services, the module describes O(service), and RV(services) lists the services.
     type: bool
     version_added: 1.1.0
     default: false
   version:
     description:
-      - The desired version. If its minor version is newer than the running one, the log is checked for entries that the
-        newer version cannot read, see RV(server.data.v2_index).
+      - The desired version. If its minor version is newer than the running version, the WAL is checked for entries that
+        the newer version cannot read, see RV(server.data.v2_index).
     type: str
   release_path:
-    description: The directory of the etcd that is to run, if it is not in O(release_dir), such as C(/usr/bin).
+    description: The directory of the desired etcd binary, if it is outside O(release_dir), such as C(/usr/bin).
     type: path
   package:
     description:
@@ -48,19 +48,19 @@ options:
     type: str
   tls_files:
     description:
-      - The desired TLS files, by setting, such as V(peer-cert-file). Defaults to the present ones.
-      - They are returned in RV(server.certificates). If the files for peers differ from those that the server has
-        loaded, the module checks whether its peers would accept them, see RV(server.untrusted).
+      - The paths of the desired TLS files, keyed by setting, such as V(peer-cert-file). Defaults to the current files.
+      - The certificates are returned in RV(server.certificates). If the peer files differ from the files that the
+        server has loaded, the module checks whether the peers would accept the new files, see RV(server.untrusted).
     type: dict
     default: {}
   last_entry:
-    description: Whether to read the whole log, to find out how far it goes, see RV(server.data.last_index).
+    description: Whether to read the whole WAL to find its last entry, see RV(server.data.last_index).
     type: bool
     default: false
   wal_dir:
     description:
-      - The desired directory of the log. If this or O(data_dir) is another one than the present, RV(server.data.moves)
-        has what the module M(quorum.etcd.server) is going to move.
+      - The desired WAL directory. If this option or O(data_dir) differs from the current directory,
+        RV(server.data.moves) lists what M(quorum.etcd.server) would move.
     type: path
     version_added: 1.1.0
   backup_dir:
@@ -71,17 +71,18 @@ options:
     type: str
     default: etcd
   backup_digest:
-    description: A digest of the desired timer for snapshots.
+    description: A digest of the desired backup timer, see RV(server.backup.current).
     type: str
     default: ""
   host_tool_checksum:
     description:
-      - The checksum of the collection's host tool, with which the installed tool is compared for RV(server.files.away).
-      - The action plugin sets this option. Tasks need not set it.
+      - The checksum of the collection's host tool. The installed tool is compared with it, see RV(server.files.away).
+      - The action plugin sets this option. You do not need to set it.
     type: str
     version_added: 1.1.0
   moment:
-    description: A time in seconds since the epoch, see RV(server.backup.reached).
+    description:
+      - A point in time to look up in the WAL archive, in seconds since the epoch. See RV(server.backup.reached).
     type: float
     version_added: 1.1.0
   verify_backup:
@@ -90,7 +91,8 @@ options:
     default: false
   performance:
     description:
-      - Whether to measure for two seconds how well the server performs, see RV(server.performance). This only reads.
+      - Whether to measure the performance of the server for two seconds, see RV(server.performance). The measurement
+        only reads.
     type: bool
     version_added: 1.1.0
     default: false
@@ -101,8 +103,10 @@ options:
     default: []
   python_requirements:
     description:
-      - Also checks whether the Python library C(etcd3) for gRPC is installed, see RV(client_missing). These are the
-        packages with which its virtual environment must have been made. The list is empty for one of the distribution.
+      - If set, the module also checks whether the Python library C(etcd3) for gRPC is installed, see
+        RV(client_missing).
+      - The list contains the packages with which the library's virtual environment must have been created. Use an empty
+        list if the library comes from a distribution package.
     type: list
     elements: str
   endpoints:
@@ -111,13 +115,13 @@ options:
       - Only exists so that C(module_defaults) of the action group also work for this module.
   ca_path:
     description:
-      - Path to a PEM file with the certificate authorities to trust. Defaults to the one in the server's C(etcd.env) if
-        it is readable, or else to those of the system.
+      - Path to a PEM file with the CA certificates to trust. Defaults to the CA file in the server's C(etcd.env) if
+        that file is readable, and otherwise to the CA certificates of the system.
       - If not set, the environment variable E(ETCDCTL_CACERT) is used.
   client_cert:
     description:
       - Path to the client certificate in PEM format. The file may also contain the key. Defaults to the server's own
-        certificate in C(etcd.env) if it is readable with its key.
+        certificate in C(etcd.env), if that certificate and its key are readable.
       - If not set, the environment variable E(ETCDCTL_CERT) is used.
 author:
   - The quorum.etcd authors (@quorum-etcd)
@@ -131,7 +135,7 @@ EXAMPLES = r"""
   quorum.etcd.server_info:
   register: observed
 
-- name: Show the running program
+- name: Show the running executable
   ansible.builtin.debug:
     msg: "{{ observed.server.process.executable if observed.server.process else 'not running' }}"
 
@@ -153,9 +157,9 @@ client_missing:
   sample: false
 services:
   description:
-    - The systemd services of all etcd servers on the machine, such as C(etcd.service). Empty for a server that runs in
-      none.
-    - Without O(any_service) the list is empty.
+    - The systemd services of all etcd servers on the machine, such as C(etcd.service). The list has an empty string for
+      a server that runs outside a service.
+    - The list is empty unless O(any_service=true).
   returned: success
   type: list
   elements: str
@@ -171,7 +175,7 @@ server:
       type: str
       sample: 6f1d0c3b9a57e482
     system:
-      description: The machine.
+      description: Facts about the machine.
       type: dict
       contains:
         hostname:
@@ -179,7 +183,8 @@ server:
           type: str
           sample: etcd1
         default_address:
-          description: The source address of the default route, or else the only address. Empty if there is neither.
+          description:
+            - The source address of the default route, or else the machine's only address. Empty if there is neither.
           type: str
           sample: 192.0.2.11
         addresses:
@@ -212,34 +217,35 @@ server:
           type: int
           sample: 0
         own_names:
-          description: Names for which C(/etc/hosts) has a loopback address, besides those like V(localhost).
+          description:
+            - The names that C(/etc/hosts) maps to a loopback address, excluding standard names such as V(localhost).
           type: list
           elements: str
           sample: [etcd1.example.com, etcd1]
         temporary:
-          description: The addresses that the privacy extensions of IPv6 replace after some days.
+          description: The temporary IPv6 addresses (privacy extensions), which are replaced after a few days.
           type: list
           elements: str
           version_added: 1.1.0
           sample: ["2001:db8::4ee6:9692:b02d:3259"]
         boot_id:
-          description: A random ID that the kernel draws at each boot.
+          description: The random ID that the kernel generates at each boot.
           type: str
           version_added: 1.1.0
           sample: 5b1c0c2e-4f5c-4b0a-8a52-9b1f0a3f7c11
         pid_namespace:
-          description: The number of the namespace of its processes. A container has one of its own.
+          description: The number of the PID namespace. A container has its own PID namespace.
           type: str
           version_added: 1.1.0
           sample: "4026531836"
         reboot:
-          description: Why the machine needs a reboot, empty if it does not.
+          description: The reasons why the machine needs a reboot. Empty if it needs no reboot.
           type: list
           elements: str
           version_added: 1.1.0
           sample: [a newer kernel is installed]
         servers:
-          description: All etcd processes on the machine, each with its systemd service if it has one.
+          description: All etcd processes on the machine, as a mapping of process IDs to their systemd services, if any.
           type: dict
           version_added: 1.1.0
           sample: {"1234": etcd.service}
@@ -256,15 +262,15 @@ server:
           type: bool
           sample: true
         restarts:
-          description: How often systemd has started it again by itself.
+          description: The number of times that systemd has restarted the service automatically.
           type: int
           sample: 0
         enabled:
-          description: Whether it starts at boot. For a Procfile the same as RV(server.service.exists).
+          description: Whether the service starts at boot. For a Procfile, the same as RV(server.service.exists).
           type: bool
           sample: true
         state:
-          description: systemd's active state. For a Procfile V(active) or V(inactive).
+          description: The C(ActiveState) of the systemd unit. For a Procfile, V(active) or V(inactive).
           type: str
           sample: active
         main_pid:
@@ -272,29 +278,33 @@ server:
           type: int
           sample: 1234
         defined:
-          description: When this collection's unit was last written, in seconds since the epoch. 0 if it does not exist.
+          description:
+            - The time at which the collection's unit was last written, in seconds since the epoch. V(0) if the unit
+              does not exist.
           type: float
           sample: 1764425400.25
         drop_ins:
           description:
-            - Drop-ins of the unit that affect how the server is started. Each has a list of the etcd variables that it
-              sets, and of its directives C(ExecStart), C(UnsetEnvironment) and C(EnvironmentFile).
+            - The drop-in files of the unit that affect how the server starts. Each file has a list of the etcd
+              variables that it sets, and of the directives C(ExecStart), C(UnsetEnvironment) and C(EnvironmentFile)
+              that it contains.
           type: dict
           sample: {"/etc/systemd/system/etcd.service.d/override.conf": ["ETCD_SNAPSHOT_COUNT"]}
         away:
           description:
-            - Until when no run starts the server, in seconds since the epoch, since it was stopped for a reboot of its
-              machine. V(0) if it was not.
+            - If the server was drained for a reboot, the time until which no run starts it, in seconds since the epoch.
+              Otherwise V(0).
           type: float
           version_added: 1.1.0
           sample: 0.0
         queued:
-          description: Whether systemd has a job that starts the service, and has not started the main process yet.
+          description: Whether systemd has a start job for the service, but has not started the main process yet.
           type: bool
           version_added: 1.1.0
           sample: false
         queued_behind:
-          description: The units whose jobs the queued start waits for. Empty if it only waits for its own commands.
+          description:
+            - The units whose jobs delay the queued start. Empty if the service only waits for its own commands.
           type: list
           elements: str
           version_added: 1.1.0
@@ -306,19 +316,21 @@ server:
           sample: ""
         keeper:
           description:
-            - What may start another server with the same data at any time, in a container that the collection has not
-              set up. V(null) if there is nothing of the kind.
+            - The supervisor of an unmanaged container that may start another server on the same data at any time.
+              V(null) if there is no such supervisor.
           type: dict
           version_added: 1.1.0
           contains: &keeper
             kind:
               description:
-                - V(docker), V(podman) or V(kubelet). V(rootless) stands for others, such as the engine of a
-                  user, and V(owner) for something that the server is part of, such as V(k3s).
+                - The type of the supervisor, V(docker), V(podman) or V(kubelet).
+                - V(rootless) stands for any other container engine, such as a user's own engine. V(owner) stands for a
+                  product that embeds the server, such as V(k3s).
               type: str
               sample: kubelet
             name:
-              description: The container, the manifest of a static pod, or what the server is part of.
+              description:
+                - The name of the container, the manifest of the static pod, or the product that embeds the server.
               type: str
               sample: /etc/kubernetes/manifests/etcd.yaml
             restarts:
@@ -330,17 +342,17 @@ server:
               type: str
               sample: ""
             problem:
-              description: Why the server cannot be adopted. Empty if it can.
+              description: The reason why the server cannot be adopted. Empty if it can be adopted.
               type: str
               sample: ""
             remedy:
-              description: What to do then.
+              description: A suggestion for how to fix that problem.
               type: str
               sample: ""
             ports:
               description:
-                - Where the host publishes ports of the container, by the container's port. V(null) if it has no network
-                  of its own.
+                - The host addresses at which the container's ports are published, keyed by container port. V(null) if
+                  the container has no network of its own.
               type: dict
               version_added: 1.1.0
               sample: {"2379": ["127.0.0.1:2379"]}
@@ -353,7 +365,8 @@ server:
           type: dict
           sample: {"ETCD_NAME": "etcd1"}
         bootstrap:
-          description: The variables in C(bootstrap.env), which exists until the member has formed.
+          description:
+            - The variables in C(bootstrap.env). That file exists until the member is part of a running cluster.
           type: dict
           sample:
         unit:
@@ -361,7 +374,7 @@ server:
           type: str
           sample: "[Unit]\n..."
         definition:
-          description: Another name of RV(server.files.unit).
+          description: An alias of RV(server.files.unit).
           type: str
           sample: "[Unit]\n..."
         release:
@@ -369,21 +382,21 @@ server:
           type: str
           sample: /opt/etcd/3.6.16
         previous:
-          description: Whether there are previous files from an interrupted update.
+          description: Whether an interrupted update has left a copy of the previous files.
           type: bool
           sample: false
         former:
-          description: Another name of RV(server.files.previous).
+          description: An alias of RV(server.files.previous).
           type: bool
           sample: false
         past_changes:
-          description: The last changes that this collection has made to the instance, the newest last.
+          description: The last changes that this collection has made to the instance, with the newest change last.
           type: list
           elements: dict
           version_added: 1.1.0
           contains:
             time:
-              description: When it was changed, in seconds since the epoch.
+              description: The time of the change, in seconds since the epoch.
               type: float
               sample: 1790000000.0
             text:
@@ -391,7 +404,7 @@ server:
               type: str
               sample: start (is down)
             run:
-              description: The ID of the run that did it. Empty if it had none.
+              description: The ID of the run that made the change. Empty if the run had no ID.
               type: str
               version_added: 1.1.0
               sample: 7d1f0c3b9a5e2468
@@ -401,19 +414,21 @@ server:
           type: bool
           sample: false
         unmanaged_proxy:
-          description: Whether another tool has written a unit of that name.
+          description: Whether another tool has written a unit with the name of the proxy.
           type: bool
           version_added: 1.1.0
           sample: false
         unmanaged:
-          description: Whether the directory has an C(etcd.env) of another tool.
+          description: Whether the configuration directory contains an C(etcd.env) that another tool has written.
           type: bool
           version_added: 1.1.0
           sample: false
         guarded:
           description:
-            - Whether the scripts of a distribution's package of etcd are kept from the server. Also V(true) if the
-              server has none of the package's names, and where that is not possible.
+            - Whether the server is protected from the scripts of the distribution's etcd package, which could stop the
+              server or delete its data.
+            - Also V(true) if the server uses none of the same names as the package, or if no protection is possible on
+              this host.
           type: bool
           version_added: 1.1.0
           sample: true
@@ -433,71 +448,76 @@ server:
       contains:
         held:
           description:
-            - Whether a process uses the directory although the service is not running, or the server has a log open
-              although the directory has none.
+            - Whether a process uses the directory although the service is not running, or the server has a WAL file
+              open although the directory contains no WAL.
           type: bool
           sample: false
         missing_mounts:
           description:
-            - If there is no data, the mount points at its path where C(/etc/fstab) or a mount unit of systemd expects a
-              file system, but nothing is mounted. V(null) if there is data, or if the configuration cannot be read.
+            - If there is no data, the mount points on the path of the data directory at which nothing is mounted,
+              although C(/etc/fstab) or a systemd mount unit expects a file system. V(null) if there is data, or if the
+              mount configuration cannot be read.
           type: list
           elements: str
           version_added: 1.1.0
           sample:
         path:
-          description: The path, from the running server, its C(etcd.env), or else O(data_dir).
+          description:
+            - The path of the data directory. It is taken from the running server, or else from its C(etcd.env), or else
+              from O(data_dir).
           type: str
           sample: /var/lib/etcd
         wal_path:
-          description: The path of the write-ahead log.
+          description: The path of the write-ahead log (WAL).
           type: str
           sample: /var/lib/etcd/member/wal
         state:
           description:
-            - One of V(absent), V(empty), V(incomplete) (it has files, but no write-ahead log) and V(initialised).
+            - One of V(absent), V(empty), V(incomplete) (the directory has files, but no WAL) and V(initialised).
           type: str
           sample: initialised
         member_id:
-          description: The member ID in the write-ahead log.
+          description: The member ID in the WAL.
           type: str
           sample: 8211f1d0f64f3269
         cluster_id:
-          description: The cluster ID in the write-ahead log.
+          description: The cluster ID in the WAL.
           type: str
           sample: ef37ad9dc622a7c4
         free:
           description:
-            - The bytes that the file system of the data has left, or that of the log if there is less.
-            - Only looked up if the server is down.
+            - The free space in bytes on the file system of the data directory, or on the file system of the WAL if that
+              has less.
+            - Only determined if the server is down.
           type: int
           version_added: 1.1.0
           sample: 21474836480
         size:
-          description: The size of the database file in bytes. Only looked up if the server is down.
+          description: The size of the database file in bytes. Only determined if the server is down.
           type: int
           version_added: 1.1.0
           sample: 25165824
         damage:
           description:
-            - What the server has last reported about its data, if that is damaged or outdated.
+            - The last error that the server has logged about damaged or outdated data. Empty if there is none.
           type: str
           version_added: 1.0.0
           sample: ""
         stuck_term:
           description:
-            - The raft term that the server has learned from other members, if it has stored no entry of that term and
-              has failed to join the cluster. Otherwise V(0).
+            - The Raft term that the server has learned from other members, if the server has stored no entry of that
+              term and has failed to join the cluster. Otherwise V(0).
           type: int
           version_added: 1.1.0
           sample: 0
         last_term:
-          description: The raft term of the last entry in the log. Only read together with C(last_index).
+          description: The Raft term of the last entry in the WAL. Only read together with RV(server.data.last_index).
           type: int
           sample: 0
         former_end:
           description:
-            - The last entry that restored data has of the former cluster's log, by raft term and index, else V([0, 0]).
+            - For restored data, the Raft term and index of the last entry that the data contains from the previous
+              cluster. Otherwise V([0, 0]).
           type: list
           elements: int
           version_added: 1.1.0
@@ -509,86 +529,96 @@ server:
           version_added: 1.1.0
           sample: []
         restored:
-          description: When the data was restored from a snapshot, in seconds since the epoch, else V(0).
+          description:
+            - The time at which the data was restored from a snapshot, in seconds since the epoch. V(0) if it was not
+              restored.
           type: int
           sample: 0
         last_index:
           description:
-            - The last raft index in the log. Only read if C(bootstrap.env) exists, if the server is not healthy, or
-              with O(last_entry).
+            - The last Raft index in the WAL. Only read if C(bootstrap.env) exists, if the server is not healthy, or if
+              O(last_entry=true).
           type: int
           sample:
         peer_urls:
-          description: The peer URLs of all members by ID, as the log has them. Only read together with C(last_index).
+          description:
+            - The peer URLs of all members according to the WAL, keyed by member ID. Only read together with
+              RV(server.data.last_index).
           type: dict
           version_added: 1.0.0
           sample: {}
         snapshot_index:
-          description: The raft index of the newest snapshot, V(null) if there is none.
+          description: The index of the newest Raft snapshot, V(null) if there is none.
           type: int
           sample: 100001
         v2_index:
           description:
-            - The raft index of the last request of the v2 API after the newest snapshot, 0 if there is none. Up to 3.5,
-              etcd itself writes such requests. etcd 3.7 cannot read them.
-            - V(null) unless the minor version of O(version) is newer than the running one.
+            - The Raft index of the last v2 API request after the newest Raft snapshot, V(0) if there is none. Up to
+              version 3.5, etcd itself writes such requests. etcd 3.7 cannot read them.
+            - V(null) unless the minor version of O(version) is newer than the running version.
           type: int
           sample: 0
         v2_reads:
           description:
-            - Whether some of these requests leave no keys that etcd counts, such as health checks of 3.4 and tokens of
-              a discovery registry. etcd 3.6 panics on them, until a snapshot covers them.
+            - Whether some of these v2 requests leave no keys that etcd counts as v2 data, such as the health checks of
+              etcd 3.4 and the tokens of a discovery service. etcd 3.6 panics on such requests until a Raft snapshot
+              covers them.
           type: bool
           sample: false
         v2_writes:
-          description: Whether some of these requests are writes by clients. etcd 3.6 does not start with them.
+          description:
+            - Whether some of these v2 requests are writes by clients. etcd 3.6 does not start with such writes.
           type: bool
           sample: false
         v2_keys:
-          description: Whether the newest snapshot contains keys of the v2 API. etcd 3.6 does not start with them.
+          description:
+            - Whether the newest Raft snapshot contains keys of the v2 API. etcd 3.6 does not start with such keys.
           type: bool
           sample: false
         promotion_index:
           description:
-            - The raft index of the last promotion of a learner after the newest snapshot that is missing in the
-              database, 0 if there is none. etcd 3.5.1 to 3.5.19 did not write promotions there, and 3.6 takes these
-              members for learners until a snapshot covers them.
+            - The Raft index of the last learner promotion that is newer than the newest Raft snapshot and is missing
+              from the database. V(0) if there is none.
+            - etcd 3.5.1 to 3.5.19 did not write promotions to the database, so etcd 3.6 treats these members as
+              learners until a Raft snapshot covers the promotions.
           type: int
           version_added: 1.1.0
           sample: 0
         unused:
           description:
-            - Whether the data belongs to an etcd with default settings, as packages start it, without writes by
-              clients.
+            - Whether the data belongs to a server that has the default settings of a distribution package, and to which
+              no client has written.
           type: bool
           sample: false
         moves:
           description:
-            - The directories of the data that have to move to the desired ones. Empty without O(wal_dir).
-            - If the data is missing, and the desired directories have some that may be outdated, the directory from
-              which it was moved by hand.
+            - The data and WAL directories that have to be moved to the desired paths. Empty unless O(wal_dir) is set.
+            - If the data is missing, and the desired directories contain data that may be outdated, the list names the
+              directory from which the data was moved by hand.
           type: list
           elements: dict
           version_added: 1.1.0
           contains:
             path:
-              description: The present directory.
+              description: The current directory.
               type: str
               sample: /var/lib/etcd/member/wal
             target:
-              description: The desired one.
+              description: The desired directory.
               type: str
               sample: /ssd/etcd/wal
             size:
-              description: How many bytes are copied.
+              description: The number of bytes to copy.
               type: int
               sample: 320000640
             copied:
-              description: Whether the target is on another file system. On the same one, the files are linked.
+              description:
+                - Whether the files are copied, because the target is on another file system. Otherwise, they are
+                  hard-linked.
               type: bool
               sample: true
             problem:
-              description: Why the directory cannot move, empty if it can.
+              description: The reason why the directory cannot be moved. Empty if it can be moved.
               type: str
               sample: ""
         problem:
@@ -596,84 +626,89 @@ server:
           type: str
           sample: ""
     clock:
-      description: The time of the host, in seconds since the epoch.
+      description: The current time on the host, in seconds since the epoch.
       type: float
       sample: 1790000000.25
     backup:
-      description: The newest snapshot in O(backup_dir), and the timer that takes them. V(null) if there is neither.
+      description: The newest snapshot in O(backup_dir), and the backup timer. V(null) if there is neither.
       type: dict
       contains: &backup
         path:
-          description: The file, empty if there is none.
+          description: The path of the snapshot. Empty if there is no snapshot.
           type: str
           sample: /var/backups/etcd/etcd-20261217T160000Z-etcd1.db
         member:
-          description: The member that it was taken from.
+          description: The member from which the snapshot was taken.
           type: str
           sample: etcd1
         time:
-          description: When it was taken, in seconds since the epoch.
+          description: The time at which the snapshot was taken, in seconds since the epoch.
           type: float
           sample: 1790000000.0
         revision:
-          description: The revision of the last write in it.
+          description: The revision of the last write in the snapshot.
           type: int
           sample: 53201
         size:
-          description: Its size in bytes.
+          description: The size of the snapshot in bytes.
           type: int
           sample: 25165856
         version:
-          description: The version of the member.
+          description: The etcd version of the member.
           type: str
           sample: 3.6.16
         proven:
-          description: Whether the members had the same content.
+          description:
+            - Whether the snapshot was verified, which means that its content matched the content of the members.
           type: bool
           sample: true
         count:
-          description: How many snapshots of the cluster there are.
+          description: The number of snapshots of the cluster.
           type: int
           sample: 24
         damaged:
-          description: Newer snapshots whose checksum does not match, if O(verify_backup) is set.
+          description: Newer snapshots whose checksum does not match. Only checked if O(verify_backup=true).
           type: list
           elements: str
           sample: []
         moments:
-          description: From when to when any moment can be restored with the archived log, in seconds since the epoch.
+          description:
+            - The time ranges that point-in-time recovery can restore from the WAL archive, each with its start and end
+              in seconds since the epoch.
           type: list
           elements: list
           version_added: 1.1.0
           sample: [[1797523200.0, 1797526800.0]]
         term:
-          description: The raft term of the last entry that the archived log had at the O(moment), V(0) without it.
+          description:
+            - The Raft term of the last archived WAL entry at the time in O(moment). V(0) if that option is not set.
           type: int
           version_added: 1.1.0
           sample: 0
         reached:
-          description: The raft index that the archived log had at the O(moment), V(0) without it.
+          description:
+            - The Raft index of the last archived WAL entry at the time in O(moment). V(0) if that option is not set.
           type: int
           version_added: 1.1.0
           sample: 0
         revisions:
           description:
-            - The lowest and the highest revision that the cluster can have had at the O(moment), V(0) if that is not
-              known.
+            - The lowest and the highest revision that the cluster could have had at the time in O(moment). V(0) stands
+              for an unknown revision.
           type: list
           elements: int
           version_added: 1.1.0
           sample: [0, 0]
         scheduled:
-          description: Whether there is a timer.
+          description: Whether the backup timer exists.
           type: bool
           sample: true
         current:
-          description: Whether the timer is the desired one, see O(backup_digest).
+          description: Whether the backup timer is up to date, see O(backup_digest).
           type: bool
           sample: true
         failed:
-          description: Whether its last run has failed.
+          description: Whether the last scheduled backup has failed.
           type: bool
           sample: false
         problem:
@@ -682,45 +717,47 @@ server:
           version_added: 1.1.0
           sample: ""
         foreign_units:
-          description: Units that have the names of the timer's, and belong to another tool.
+          description: The units that have the same names as the backup units, but belong to another tool.
           type: list
           elements: str
           version_added: 1.1.0
           sample: []
         stored:
           description:
-            - When the host has last stored something in the restic repository, in seconds since the epoch; V(0) for
-              never.
+            - The time at which the host last stored a backup in the restic repository, in seconds since the epoch. V(0)
+              if it never has.
           type: float
           version_added: 1.1.0
           sample: 1797523260.0
         not_stored:
-          description: Why it could not since then.
+          description: The reason why the host has failed to store backups in the repository since then.
           type: str
           version_added: 1.1.0
           sample: ""
         identity:
-          description: Whose backups these are.
+          description: The identity of the cluster that the backups belong to.
           type: dict
           version_added: 1.1.0
           contains:
             ids:
-              description: The IDs of the cluster, the last one first. Each restore gives it another.
+              description: The IDs of the cluster, newest first. Each restore gives the cluster a new ID.
               type: list
               elements: str
               sample: [2ae5f1c40c3ad4e5]
             addresses:
-              description: Where its members reached each other.
+              description: The peer addresses of the cluster's members.
               type: list
               elements: str
               sample: ["192.0.2.11:2380"]
             members:
-              description: Their names.
+              description: The names of the cluster's members.
               type: list
               elements: str
               sample: [etcd1]
     other_backups:
-      description: The same for other clusters that are called O(cluster) and have snapshots in O(backup_dir).
+      description:
+        - The backups of other clusters that have the name in O(cluster) and have snapshots in O(backup_dir), in the
+          format of RV(server.backup).
       type: list
       elements: dict
       version_added: 1.1.0
@@ -732,22 +769,22 @@ server:
       type: dict
       contains:
         name:
-          description: Its name.
+          description: The name of the firewall.
           type: str
           sample: ufw
         closed:
-          description: Those of the O(ports) that it does not open. For C(firewalld), those of its default zone.
+          description: The O(ports) that the firewall blocks. For C(firewalld), the ports that its default zone blocks.
           type: list
           elements: int
           sample: [2380]
         zones:
-          description: Other zones of C(firewalld), with the host's addresses in them and their closed ports.
+          description: The other zones of C(firewalld) that contain addresses of the host.
           type: list
           elements: dict
           version_added: 1.0.0
           contains:
             name:
-              description: Its name.
+              description: The name of the zone.
               type: str
               sample: internal
             addresses:
@@ -756,62 +793,66 @@ server:
               elements: str
               sample: [192.0.2.11]
             closed:
-              description: Those of the O(ports) that it does not open.
+              description: The O(ports) that the zone blocks.
               type: list
               elements: int
               sample: [2380]
     policy:
-      description: What SELinux and fapolicyd decide by when the server starts. V(null) on hosts without them.
+      description:
+        - The facts by which SELinux and fapolicyd decide whether the server may start. V(null) if the host has neither.
       type: dict
       version_added: 1.1.0
       contains:
         labels:
           description:
-            - The SELinux types of etcd's programs, and of the directory in which new ones are made.
+            - The SELinux types of the etcd binaries, and of the directory in which new binaries are installed.
             - Empty unless SELinux is enforcing.
           type: dict
           sample: {/opt/etcd: usr_t}
         beside_log:
           description:
-            - Some of what else is in the directory above O(wal_dir), if the server is to run in a container. Its engine
-              relabels all of that directory.
+            - Up to three unrelated entries in the parent directory of O(wal_dir), if the server is to run in a
+              container. The container engine relabels that whole directory.
           type: list
           elements: str
           sample: []
         trusts:
-          description: Whether fapolicyd is active, which only lets programs run that it trusts.
+          description: Whether fapolicyd is active. fapolicyd only allows trusted binaries to run.
           type: bool
           sample: false
     fence:
       description:
-        - What fencing finds when it asks the current and former members of the cluster.
+        - The result of the fencing check, which queries the current and previous members of the cluster.
         - V(null) unless the member is in one of two data centers.
       type: dict
       version_added: 1.1.0
       contains:
         record:
-          description: What the member knows about its cluster before a restore or a failover.
+          description: What the member has recorded about its cluster before a restore or a failover.
           type: dict
           contains:
             members:
-              description: The peer URLs of the former members, by name.
+              description: The peer URLs of the previous members, keyed by name.
               type: dict
               sample: {fra1: "https://10.0.0.1:2380"}
             former_ids:
-              description: The former IDs of the cluster.
+              description: The previous IDs of the cluster.
               type: list
               elements: str
               sample: [cdf818194e3a8c32]
         stop:
-          description: Why the member must not run. Empty unless the other data center has taken over.
+          description: The reason why the member must not run. Empty unless the other data center has taken over.
           type: str
           sample: ""
         doubt:
-          description: Why a stopped member would not start, without proof that the other data center serves.
+          description:
+            - The reason why a stopped member would not start, although it is not certain that the other data center has
+              taken over.
           type: str
           sample: ""
         problems:
-          description: What keeps the member from finding out whether the other data center serves.
+          description:
+            - The problems that prevent the member from finding out whether the other data center serves clients.
           type: list
           elements: str
           sample: []
@@ -821,33 +862,35 @@ server:
           elements: str
           sample: []
         serving_peers:
-          description: The names of the members that answer for such a cluster, if that cluster has quorum.
+          description:
+            - The names of the members that answer for a cluster in RV(server.fence.related_ids), if that cluster has a
+              quorum.
           type: list
           elements: str
           sample: []
         watcher:
           description:
-            - The state of the unit that checks a running member, which is V(running), V(outdated), V(missing) or
-              V(failing).
+            - The state of the fencing unit that checks the running member, one of V(running), V(outdated), V(missing)
+              and V(failing).
             - Empty if the member is not running.
           type: str
           sample: running
     untrusted:
       description:
-        - The reasons why peers could not connect to the server after a restart, by peer, because one would not accept
-          the other's certificate.
-        - Only checked if the server will load other TLS files, see O(tls_files).
+        - The reason why each peer could not connect to the server after a restart, keyed by peer. In each case, one
+          side would reject the certificate of the other side.
+        - Only checked if the server is going to load different TLS files, see O(tls_files).
       type: dict
       sample: {}
     certificates:
       description:
-        - The certificate files in the server's settings and in O(tls_files), and those in the directory C(tls) beside
-          its configuration.
+        - The certificate files in the server's settings, in O(tls_files), and in the directory C(tls) next to the
+          server's configuration files.
       type: list
       elements: dict
       contains:
         path:
-          description: The file.
+          description: The path of the file.
           type: str
           sample: /etc/etcd/tls/server.crt
         text:
@@ -880,13 +923,14 @@ server:
           sample: etcd
     package:
       description:
-        - The available version of etcd in O(package). Empty if it is unknown, or if O(release_path) already contains
-          etcd.
+        - The version of etcd that O(package) would install. Empty if the version is unknown, or if O(release_path)
+          already contains etcd.
       type: str
       sample: ""
     releases:
       description:
-        - The directories that contain etcd, in O(release_dir), O(release_path) and at the target of the release link.
+        - The directories that contain an etcd binary. The module looks in O(release_dir), in O(release_path), and at
+          the target of the release link.
       type: list
       elements: dict
       contains:
@@ -895,12 +939,12 @@ server:
           type: str
           sample: /opt/etcd/3.6.16
         trusted:
-          description: Whether only root can write its binaries. A run installs the release again if not.
+          description: Whether only root can change the binaries. If not, the next run installs the release again.
           type: bool
           version_added: 1.1.0
           sample: true
         version:
-          description: The version, from the directory's name or else from the program. Empty if unknown.
+          description: The version, from the name of the directory or else from the binary. Empty if unknown.
           type: str
           sample: 3.6.16
     directories:
@@ -913,15 +957,15 @@ server:
           type: str
           sample: /var/lib/etcd
         owner:
-          description: Its owner.
+          description: The owner of the directory.
           type: str
           sample: etcd
         group:
-          description: Its group.
+          description: The group of the directory.
           type: str
           sample: etcd
         mode:
-          description: Its octal mode.
+          description: The permissions of the directory, in octal.
           type: str
           sample: "0700"
     unsafe_paths:
@@ -937,15 +981,18 @@ server:
           type: str
           sample: /etc/etcd
         reason:
-          description: Who can change it.
+          description: The reason why another user can change the path.
           type: str
           sample: belongs to the user etcd
         correction:
-          description: What a run does about it, V(take-over), V(rewrite), V(reinstall), V(move-aside) or V(refuse).
+          description:
+            - How a run corrects the path, one of V(take-over), V(rewrite), V(reinstall), V(move-aside) and V(refuse).
           type: str
           sample: take-over
     wal_neighbours:
-      description: Some entries of other users in the parent of O(wal_dir), if that is outside the data directory.
+      description:
+        - Some of the entries that other users own in the parent directory of O(wal_dir), if O(wal_dir) is outside the
+          data directory.
       type: list
       elements: str
       version_added: 1.1.0
@@ -963,7 +1010,7 @@ server:
           type: int
           sample: 1234
         executable:
-          description: The path of the running program. Empty if the module has no permission to read it.
+          description: The path of the running binary. Empty if the module has no permission to read it.
           type: str
           sample: /opt/etcd/3.6.16/etcd
         environment:
@@ -975,7 +1022,7 @@ server:
           type: float
           sample: 1763964000.0
         replaced:
-          description: Whether the file of the program has been replaced since it started.
+          description: Whether the binary has been replaced since the process started.
           type: bool
           sample: false
         arguments:
@@ -985,34 +1032,37 @@ server:
           sample: []
         proxy:
           description:
-            - The HTTP proxy in the machine's environment through which the server connects to other members, without
-              user and password.
+            - The HTTP proxy from the machine's environment through which the server connects to other members. The user
+              name and password are removed from the URL.
             - Empty if there is none, or if C(NO_PROXY) contains the network or domain of the server.
           type: str
           sample: ""
         outdated:
-          description: Files that are only read at startup, such as C(trusted-ca-file), and have changed since.
+          description:
+            - The files that the server only reads at startup, such as C(trusted-ca-file), and that have changed since
+              it started.
           type: list
           elements: str
           sample: []
         keeper:
           description:
-            - What runs the server in a container that the collection has not set up, until its unit takes over. C(null)
-              for other servers.
-            - C(environment) then has the paths of the machine.
+            - The supervisor that runs the server in an unmanaged container, until the collection's unit replaces the
+              supervisor. V(null) for other servers.
+            - For such a server, the paths in RV(server.process.environment) are translated to paths on the host.
           type: dict
           version_added: 1.1.0
           contains: *keeper
         surroundings:
           description:
-            - What a server that the collection does not manage has besides these settings, as directives of systemd.
-              Empty for others.
-            - Commands are without their arguments.
+            - For an unmanaged server, its configuration apart from etcd's settings, such as limits, expressed as
+              systemd directives. Empty for other servers.
+            - Commands are listed without their arguments.
           type: dict
           version_added: 1.1.0
           sample: {LimitNOFILE: ["400000"], OnFailure: [alert.service]}
         package:
-          description: The distribution's package with the program of such a server. Empty if there is none.
+          description:
+            - For an unmanaged server, the distribution package that contains its binary. Empty if there is none.
           type: str
           version_added: 1.1.0
           sample: etcd-server
@@ -1022,7 +1072,7 @@ server:
       elements: dict
       contains:
         address:
-          description: The address at which it listens.
+          description: The address at which the process listens.
           type: str
           sample: 127.0.0.1
         port:
@@ -1034,7 +1084,7 @@ server:
           type: int
           sample: 812
         program:
-          description: The name of its program.
+          description: The name of the process's executable.
           type: str
           sample: etcd
         unit:
@@ -1054,7 +1104,7 @@ server:
           type: str
           sample: http://127.0.0.1:2379
         healthy:
-          description: Whether it answers a linearizable read and there is no alarm V(CORRUPT).
+          description: Whether the server answers a linearizable read and there is no V(CORRUPT) alarm.
           type: bool
           sample: true
         problem:
@@ -1062,7 +1112,7 @@ server:
           type: str
           sample: ""
         versions:
-          description: The versions of the server and the cluster. V(null) if it does not answer.
+          description: The versions of the server and the cluster. V(null) if the server does not answer.
           type: dict
           contains:
             server:
@@ -1074,19 +1124,19 @@ server:
               type: str
               sample: 3.6.0
         status:
-          description: The status of the server, V(null) if it does not return it.
+          description: The server's response to a status request. V(null) if the request failed.
           type: dict
           contains:
             member_id:
-              description: ID of its member.
+              description: The member ID.
               type: str
               sample: 8211f1d0f64f3269
             cluster_id:
-              description: ID of its cluster.
+              description: The cluster ID.
               type: str
               sample: ef37ad9dc622a7c4
             version:
-              description: Its version.
+              description: The etcd version of the server.
               type: str
               sample: 3.6.16
             leader_id:
@@ -1094,11 +1144,11 @@ server:
               type: str
               sample: 91bc3c398fb3c146
             is_learner:
-              description: Whether it is a learner, without a vote.
+              description: Whether the member is a learner, which does not vote.
               type: bool
               sample: false
             db_size:
-              description: Size of the database file in bytes.
+              description: The size of the database file in bytes.
               type: int
               sample: 20480
             db_size_in_use:
@@ -1106,11 +1156,11 @@ server:
               type: int
               sample: 16384
             raft_index:
-              description: Index of the last entry committed.
+              description: The Raft index of the last committed entry.
               type: int
               sample: 12
             raft_applied_index:
-              description: Index of the last entry applied.
+              description: The Raft index of the last applied entry.
               type: int
               sample: 12
             revision:
@@ -1118,20 +1168,20 @@ server:
               type: int
               sample: 53201
             raft_term:
-              description: The current term.
+              description: The current Raft term.
               type: int
               sample: 2
             storage_version:
-              description: Version of the database's schema.
+              description: The version of the database schema.
               type: str
               sample: 3.6.0
             errors:
-              description: Its alarms and errors.
+              description: The alarms and errors that the server reports.
               type: list
               elements: str
               sample: []
             downgrade:
-              description: The target of a downgrade in progress, empty if there is none.
+              description: The target version of a downgrade in progress, empty if there is none.
               type: str
               sample: ""
         members:
@@ -1140,25 +1190,25 @@ server:
           elements: dict
           contains: &member
             id:
-              description: Its ID.
+              description: The member ID.
               type: str
               sample: 8211f1d0f64f3269
             name:
-              description: Its name. Empty until it has started.
+              description: The name of the member. Empty until the member has started.
               type: str
               sample: etcd1
             peer_urls:
-              description: The URLs for other members.
+              description: The URLs at which other members reach the member.
               type: list
               elements: str
               sample: ["http://192.0.2.11:2380"]
             client_urls:
-              description: The URLs for clients. Empty until it has started.
+              description: The URLs at which clients reach the member. Empty until the member has started.
               type: list
               elements: str
               sample: ["http://192.0.2.11:2379"]
             is_learner:
-              description: Whether it is a learner.
+              description: Whether the member is a learner, which does not vote.
               type: bool
               sample: false
         alarms:
@@ -1171,23 +1221,25 @@ server:
               type: str
               sample: 8211f1d0f64f3269
             kind:
-              description: V(NOSPACE) or V(CORRUPT).
+              description: The type of the alarm, V(NOSPACE) or V(CORRUPT).
               type: str
               sample: NOSPACE
         last_known:
-          description: The member list when the server last had a leader. V(null) if it has one, or if this is unknown.
+          description:
+            - The member list at the time when the server last had a leader. V(null) if the server has a leader now, or
+              if the list is unknown.
           type: list
           elements: dict
           contains: *member
         silent_peers:
-          description: The IDs of the members that the server does not reach, if it is the leader.
+          description: If the server is the leader, the IDs of the members that it cannot reach.
           type: list
           elements: str
           version_added: 1.1.0
           sample: []
     performance:
-      description: How well the server performs. V(null) if it does not serve its metrics.
-      returned: O(performance) is set
+      description: Performance measurements of the server. V(null) if the server does not serve its metrics.
+      returned: if O(performance=true)
       type: dict
       version_added: 1.1.0
       contains:
@@ -1200,52 +1252,54 @@ server:
               type: float
               sample: 1790000000.25
             series:
-              description: Some of the metrics that etcd has for Prometheus.
+              description: A selection of etcd's Prometheus metrics.
               type: dict
               sample: {"process_open_fds": 20}
         after:
-          description: The same metrics at the end.
+          description: The same metrics at the end of the measurement.
           type: dict
           contains: *metrics
         peers:
-          description: The other members, as this one reaches them.
+          description: Measurements of the connections from this member to the other members.
           type: list
           elements: dict
           contains:
             id:
-              description: Its ID.
+              description: The member ID.
               type: str
               sample: 8211f1d0f64f3269
             round_trip:
-              description: The seconds that a request takes.
+              description: The round-trip time of a request to the member, in seconds.
               type: float
               sample: 0.0007
             ahead:
-              description: By how many seconds its clock is ahead.
+              description: The number of seconds by which the member's clock is ahead of this host's clock.
               type: float
               sample: 0.0001
         leader_changes:
-          description: How often the leader has changed in the last hour.
+          description: The number of leader changes in the last hour.
           type: int
           sample: 0
         memory_used:
-          description: Memory in use, in bytes, of the machine, or of a control group that is closer to its limit.
+          description:
+            - The memory in use on the machine, in bytes. If a control group is closer to its limit than the machine is,
+              the memory in use in that control group.
           type: int
           sample: 1073741824
         memory_limit:
-          description: The limit of that memory, in bytes.
+          description: The limit that applies to RV(server.performance.memory_used), in bytes.
           type: int
           sample: 8589934592
         ran:
-          description: The seconds that the threads of the server ran during the measurement.
+          description: The CPU time that the server's threads used during the measurement, in seconds.
           type: float
           sample: 0.12
         waited:
-          description: The seconds that they had to wait for a processor.
+          description: The time that the server's threads waited for a CPU during the measurement, in seconds.
           type: float
           sample: 0.01
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Set password.

@@ -4,17 +4,17 @@
 ---
 DOCUMENTATION:
   module: show
-  short_description: Print a text
+  short_description: Print a message
   version_added: 0.1.0
   description:
-    - Prints a text as it is, unless the run's output has a format for programs, such as JSON.
-    - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - Prints a message without formatting it, unless the run's output is machine-readable, such as JSON.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     text:
-      description: What to print.
+      description: The message to print.
       type: str
       required: true
   author:
@@ -25,7 +25,7 @@ EXAMPLES: |
       text: "{{ __etcd_plan.members_text }}"
 RETURN:
   msg:
-    description: The text.
+    description: The message.
     returned: success
     type: str
     sample: "cluster etcd: all turns are done"

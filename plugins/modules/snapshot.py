@@ -8,17 +8,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: snapshot
-short_description: Take a proven snapshot of a cluster
+short_description: Take a verified snapshot of a cluster
 version_added: 0.1.0
 description:
-  - Saves all keys, users and roles of a cluster to a file, from the member at the first of the O(endpoints).
-  - The snapshot is proven. It is restored into a temporary directory and started there, and must have the same content
-    as the cluster's members at that revision. Nothing that fails this stays behind.
-  - Members accept no writes while they hash their content. A database of more than 32 MiB is compared with a second
-    snapshot, which another member returns, and which is not kept.
-  - If there is no space for that, or no other healthy member, it may not be compared. RV(snapshot.problem) then has the
-    reason.
-  - A file with the extension C(.json) beside each snapshot describes it. M(quorum.etcd.snapshot_info) reads it.
+  - Saves all keys, users and roles of a cluster to a file. The snapshot is taken from the member at the first of the
+    O(endpoints).
+  - The module verifies the snapshot with a test restore. It restores the snapshot into a temporary directory and starts
+    etcd there. The content must match the content of the cluster's members at the same revision. A snapshot that fails
+    this test is not kept.
+  - Members accept no writes while they hash their content. A database larger than 32 MiB is therefore compared with a
+    second, temporary snapshot from another member instead.
+  - If there is no space for the second snapshot, or no other healthy member, the comparison may be skipped.
+    RV(snapshot.problem) then gives the reason.
+  - The metadata of each snapshot is stored next to it, in a file with the extension C(.json).
+    M(quorum.etcd.snapshot_info) reads these files.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -36,62 +39,71 @@ attributes:
 options:
   path:
     description:
-      - The directory on the host. It is created for the connecting user alone.
-      - The module fails if another user can write to it or to a directory above it.
+      - The directory for snapshots on the host. If the module creates the directory, only the user that runs the module
+        can access it.
+      - The module fails if another user can write to the directory or to one of its parents.
     type: path
     default: /var/backups/etcd
   cluster:
-    description: The name of the cluster. It becomes part of the file's name.
+    description: The name of the cluster, which becomes part of the file name.
     type: str
     default: etcd
   programs:
     description:
-      - A directory with C(etcd), C(etcdctl) and C(etcdutl) of the cluster's minor version or a newer one.
-      - By default those of the instance in O(config_dir), or else those in E(PATH).
+      - A directory with the binaries C(etcd), C(etcdctl) and C(etcdutl), of the cluster's minor version or newer.
+      - Defaults to the binaries of the instance in O(config_dir), or else to the binaries in E(PATH).
     type: path
   config_dir:
     description:
-      - The directory of an instance that the role P(quorum.etcd.etcd#role) has set up. Its programs are used, also if
-        it runs in a container, and its C(etcdctl.env) describes the connection, except for the user.
-      - If its backups are scheduled, their metrics also have this snapshot.
+      - The configuration directory of an instance that the role P(quorum.etcd.etcd#role) has set up. The module uses
+        the binaries of that instance, even if it runs in a container. The connection settings, except for the user, are
+        taken from the instance's C(etcdctl.env).
+      - If the instance has scheduled backups, this snapshot is also reported in their metrics.
     type: path
   prove:
     description:
-      - Whether to compare the content with that of the members. This needs as much space again for a moment.
-      - Without it, only the checksum is verified.
+      - Whether to verify the snapshot by comparing its content with the content of the members. This temporarily needs
+        additional disk space of the size of the snapshot.
+      - If V(false), only the checksum is verified.
     type: bool
     default: true
   moment:
     description:
-      - Make the snapshot from what the role P(quorum.etcd.etcd#role) has archived in O(path), instead of saving a new
-        one. It has what the cluster had at this time, such as V(2026-12-21 14:05) or V(2026-12-21T14:05:30Z). Without a
-        time zone, it is the local time of the controller. M(quorum.etcd.snapshot_info) lists which moments there are.
-      - It is compared with the members if they still have the history of that moment.
+      - A point in time, such as V(2026-12-21 14:05) or V(2026-12-21T14:05:30Z). A time without a time zone is in the
+        time zone of the controller.
+      - If set, the module does not take a new snapshot, but builds a snapshot of the cluster's content at that time. It
+        uses the snapshots and the WAL archive that the role P(quorum.etcd.etcd#role) has stored in O(path).
+        M(quorum.etcd.snapshot_info) lists the time ranges that can be restored.
+      - The snapshot is compared with the members, unless they have already compacted that revision.
     type: str
     version_added: 1.1.0
   keep:
     description:
-      - Afterwards remove snapshots of this cluster that are older, such as V(12h), V(7d) or V(4w). The newest one is
-        never removed. After an unusual pause, which a clock that is far ahead also leaves, each new snapshot only
-        replaces the oldest. In a restic repository, this is done once a day.
+      - The retention period, such as V(12h), V(7d) or V(4w). After taking the snapshot, the module removes the
+        snapshots of this cluster that are older. The newest snapshot is never removed.
+      - After an unusually long gap between snapshots, each new snapshot only replaces the oldest snapshot. This
+        protects the snapshots from a clock that has jumped far ahead.
+      - In a restic repository, old snapshots are removed once a day.
       - If there is no space for the new snapshot, the old snapshots are removed first.
-      - By default, all are kept.
+      - By default, all snapshots are kept.
     type: str
   restic:
     description:
-      - Also store the snapshot in a restic repository. The first backup of a cluster creates it. From then on, the
-        cluster remembers its ID, and nothing is stored in another one.
-      - These are restic's environment variables, such as C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD). restic must be
-        installed on the host. A proxy of the login does not count.
+      - The environment variables of a restic repository in which the snapshot is also stored, such as
+        C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD). restic must be installed on the host.
+      - The first backup of a cluster creates the repository. The cluster then remembers the ID of the repository, and
+        the module stores nothing in a different repository unless O(new_repository=true).
+      - An HTTP proxy in these variables takes precedence over the proxy in the environment of the host.
     type: dict
     default: {}
   new_repository:
-    description: Whether to accept another repository than before, and to create it if there is none.
+    description:
+      - Whether to accept a different repository than before, and to create the repository if it does not exist.
     type: bool
     default: false
     version_added: 1.1.0
   fetch:
-    description: Also copy the snapshot to this directory on the controller.
+    description: A directory on the controller to which the snapshot is also copied.
     type: path
 seealso:
   - module: quorum.etcd.snapshot_info
@@ -106,13 +118,13 @@ EXAMPLES = r"""
     fetch: backups
   run_once: true
 
-- name: Make a snapshot of a moment in the past
+- name: Build a snapshot of a point in time
   quorum.etcd.snapshot:
     config_dir: /etc/etcd
     moment: 2026-12-21 14:05
     fetch: backups
 
-- name: Take a snapshot of a cluster with TLS, and keep a week of them
+- name: Take a snapshot of a cluster with TLS, and keep snapshots for a week
   quorum.etcd.snapshot:
     endpoints: https://etcd1.example.com:2379
     ca_path: /etc/app/ca.crt
@@ -129,7 +141,7 @@ snapshot:
   type: dict
   contains: &snapshot
     path:
-      description: The file on the host.
+      description: The path of the snapshot on the host.
       type: str
       sample: /var/backups/etcd/etcd-20261217T160000Z-infra1.db
     cluster:
@@ -137,23 +149,23 @@ snapshot:
       type: str
       sample: etcd
     cluster_id:
-      description: The hexadecimal ID of the cluster; empty with O(moment).
+      description: The hexadecimal ID of the cluster. Empty if O(moment) is set.
       type: str
       sample: cdf818194e3a8c32
     member:
-      description: The name of the member that it was taken from.
+      description: The name of the member from which the snapshot was taken.
       type: str
       sample: infra1
     version:
-      description: The version of that member.
+      description: The etcd version of that member.
       type: str
       sample: 3.6.16
     revision:
-      description: The revision of the last write in it. V(0) if it was not proven.
+      description: The revision of the last write in the snapshot. V(0) if the snapshot was not verified.
       type: int
       sample: 53201
     time:
-      description: When it was taken, in seconds since the epoch.
+      description: The time at which the snapshot was taken, in seconds since the epoch.
       type: float
       sample: 1797523200.0
     size:
@@ -161,26 +173,26 @@ snapshot:
       type: int
       sample: 25165856
     hash:
-      description: etcd's hash of the content (HashKV). V(0) if it was not proven.
+      description: etcd's hash of the content (HashKV). V(0) if the snapshot was not verified.
       type: int
       sample: 2816474862
     former_ids:
-      description: The IDs that the cluster had before it was restored, the last one first.
+      description: The IDs that the cluster had before it was restored, newest first.
       type: list
       elements: str
       sample: []
       version_added: 1.1.0
     members:
-      description: The members with their peer URLs.
+      description: The peer URLs of the members, keyed by name.
       type: dict
       sample: {"infra1": ["http://192.0.2.11:2380"]}
       version_added: 1.1.0
     proven:
-      description: Whether the members had the same content.
+      description: Whether the snapshot was verified, which means that its content matched the content of the members.
       type: bool
       sample: true
     problem:
-      description: Why it is not proven, or which member has other data.
+      description: The reason why the snapshot is not verified, or which member has different data.
       type: str
       sample: ""
 removed:
@@ -190,7 +202,7 @@ removed:
   elements: str
   sample: []
 fetched:
-  description: The copy on the controller.
+  description: The path of the copy on the controller.
   returned: if O(fetch) is set
   type: str
   sample: backups/etcd-20261217T160000Z-infra1.db

@@ -12,23 +12,25 @@ short_description: List snapshots and verify them
 version_added: 0.1.0
 description:
   - Lists the snapshots that M(quorum.etcd.snapshot) has taken, newest first.
-  - With O(verify), the checksum of each is calculated. C(etcdutl snapshot status) does not do that, and accepts damaged
-    files.
+  - With O(verify=true), the module verifies the checksum of each snapshot. C(etcdutl snapshot status) does not verify
+    the checksum, and therefore accepts damaged files.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 options:
   path:
-    description: A directory with snapshots, or one file, which may come from C(etcdctl snapshot save).
+    description:
+      - A directory with snapshots, or a single snapshot file, which may also come from C(etcdctl snapshot save).
     type: path
     default: /var/backups/etcd
   cluster:
     description:
-      - Only list snapshots of clusters with this name. If several have it, C(cluster_id) tells them apart.
+      - Only list the snapshots of clusters with this name. If several clusters have the name, the field C(cluster_id)
+        in the result distinguishes them.
     type: str
     default: ""
   verify:
-    description: Whether to read every file and compare its checksum. Damaged ones fail the module.
+    description: Whether to read every file and verify its checksum. The module fails if a snapshot is damaged.
     type: bool
     default: false
 seealso:
@@ -46,16 +48,16 @@ EXAMPLES = r"""
 RETURN = r"""
 snapshots:
   description:
-    - The snapshots, newest first, as RV(quorum.etcd.snapshot#module:snapshot) describes them.
-    - A single file without a description has only C(path), C(size) and C(time).
-  returned: success, and if some are damaged
+    - The snapshots, newest first, in the format of RV(quorum.etcd.snapshot#module:snapshot).
+    - A single snapshot without a metadata file only has the fields C(path), C(size) and C(time).
+  returned: success, and failure if snapshots are damaged
   type: list
   elements: dict
   sample: [{"path": "/var/backups/etcd/etcd-20261217T160000Z-infra1.db", "cluster": "etcd", "revision": 53201}]
 moments:
   description:
-    - From when to when any moment can be restored with the archived log, in seconds since the epoch, and of which
-      cluster.
+    - The time ranges that point-in-time recovery can restore from the WAL archive. Each range has its start and end in
+      seconds since the epoch, and the ID of the cluster.
   returned: if O(path) is a directory and O(cluster) is set
   type: list
   elements: dict

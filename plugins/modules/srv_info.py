@@ -12,11 +12,11 @@ short_description: Retrieve and verify a domain's SRV records for etcd
 version_added: 0.1.0
 description:
   - Queries the SRV records for etcd's servers and clients in a domain, and the addresses of their targets.
-  - Verifies them by etcd's own rules, and compares them with the expected members. If a member's record does not
-    resolve on a host, etcd silently ignores it there and forms a smaller cluster. Therefore run this module on every
-    host before the first start.
-  - Resolves targets twice, with DNS and like other programs on the host, with C(/etc/hosts), because that is what etcd
-    does.
+  - Verifies the records by etcd's own rules, and compares them with the expected members. If a member's record does not
+    resolve on a host, etcd silently ignores the record there and forms a smaller cluster. Therefore, run this module on
+    every host before the first start.
+  - Resolves each target twice, as etcd does. It queries DNS directly, and it asks the system resolver, which also reads
+    C(/etc/hosts).
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
@@ -33,9 +33,10 @@ options:
     default: ""
   resolvers:
     description:
-      - IP addresses of resolvers. All of them are queried and must return the same records. The result is that of the
-        first one that answers all queries.
-      - Defaults to the resolvers in C(/etc/resolv.conf). Differences between these only cause an entry in RV(notes).
+      - IP addresses of resolvers. All resolvers are queried and must return the same records. The result comes from the
+        first resolver that answers all queries.
+      - Defaults to the resolvers in C(/etc/resolv.conf). Differences between the default resolvers only cause an entry
+        in RV(notes).
     type: list
     elements: str
   resolver_port:
@@ -44,7 +45,7 @@ options:
     default: 53
   system:
     description:
-      - Whether to also resolve the targets like other programs on this host. These addresses then take precedence.
+      - Whether to also resolve the targets with the system resolver of this host. Its addresses then take precedence.
       - Defaults to V(true) if O(resolvers) is not set.
     type: bool
   expected:
@@ -60,7 +61,7 @@ options:
         type: str
         required: true
       host:
-        description: The target of its records.
+        description: The target of the member's SRV records.
         type: str
         required: true
       port:
@@ -87,10 +88,10 @@ options:
   own_url:
     description:
       - The C(initial-advertise-peer-urls) of the member on this host.
-      - If set, a problem is reported if that member would not find itself in the records.
+      - If set, the module reports a problem if that member would not find itself in the records.
     type: str
   timeout:
-    description: Timeout for all queries to a resolver together, in seconds.
+    description: The total timeout for all queries to one resolver, in seconds.
     type: float
     default: 5
   wait:
@@ -145,7 +146,7 @@ problems:
   elements: str
   sample: []
 notes:
-  description: Remarks that are not problems, as sentences, such as one of several resolvers that does not answer.
+  description: Remarks that are not problems, as sentences. An example is that one of several resolvers does not answer.
   returned: always
   type: list
   elements: str
@@ -193,7 +194,8 @@ wrong_port:
   elements: str
   sample: []
 wrong_scheme:
-  description: URLs of records of the service with TLS that should be in the one without TLS, or vice versa.
+  description:
+    - URLs of records that are published for the service with TLS instead of the service without TLS, or vice versa.
   returned: always
   type: list
   elements: str
@@ -211,7 +213,7 @@ unresolved:
   elements: str
   sample: []
 mixed:
-  description: Whether both the service with TLS and the one without have records for servers.
+  description: Whether there are server records for both the service with TLS and the service without TLS.
   returned: always
   type: bool
   sample: false
@@ -230,19 +232,19 @@ servers:
       type: str
       sample: etcd1.example.com
     port:
-      description: Its port.
+      description: The port of the record.
       type: int
       sample: 2380
     priority:
-      description: Its priority, which etcd ignores.
+      description: The priority of the record, which etcd ignores.
       type: int
       sample: 0
     weight:
-      description: Its weight, which etcd ignores.
+      description: The weight of the record, which etcd ignores.
       type: int
       sample: 0
     ttl:
-      description: Its time to live, in seconds.
+      description: The time to live of the record, in seconds.
       type: int
       sample: 300
     url:
@@ -264,7 +266,7 @@ servers:
       elements: str
       sample: []
     system_addresses:
-      description: The addresses that programs on this host get. V(null) if they were not resolved.
+      description: The addresses that the system resolver returns for the target. V(null) if it was not asked.
       type: list
       elements: str
       sample: [192.0.2.11]
@@ -281,15 +283,15 @@ resolvers:
   elements: dict
   contains:
     address:
-      description: Its address.
+      description: The address of the resolver.
       type: str
       sample: 192.0.2.53
     port:
-      description: Its port.
+      description: The port of the resolver.
       type: int
       sample: 53
     answered:
-      description: Whether it answered any query.
+      description: Whether the resolver answered any query.
       type: bool
       sample: true
     problem:
@@ -297,7 +299,7 @@ resolvers:
       type: str
       sample: ""
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Correct the records, or wait until the resolvers' caches have expired.

@@ -8,7 +8,8 @@ DOCUMENTATION:
   version_added: 0.1.0
   description:
     - Combines the observed state of each cluster's hosts, prints it as a table, and returns it.
-    - Part of the entry point C(status) of the role P(quorum.etcd.etcd#role), and not meant to be used without it.
+    - This module is part of the entry point C(status) of the role P(quorum.etcd.etcd#role), and is not meant to be used
+      without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
@@ -19,8 +20,9 @@ DOCUMENTATION:
       elements: str
       required: true
     file:
-      description: Where the status is to be saved on the controller. There is a warning if Ansible would read the file
-        as an inventory.
+      description:
+        - The file on the controller in which the status is going to be saved. The module warns if Ansible would read
+          that file as an inventory.
       type: str
   author:
     - The quorum.etcd authors (@quorum-etcd)
@@ -32,7 +34,7 @@ EXAMPLES: |
       hosts: "{{ groups['etcd'] }}"
 RETURN:
   msg:
-    description: The printed table. Empty if the run's output has a format for programs, such as JSON.
+    description: The printed table. Empty if the run's output is machine-readable, such as JSON.
     returned: success
     type: str
     sample: "cluster etcd (cdf818194e3a8c32): 3 of 3 healthy"
@@ -54,38 +56,39 @@ RETURN:
       quorum:
         description:
           - Whether the cluster has a quorum, which is true if a member could return the member list.
-          - V(null) if unknown, because hosts that could not be observed, or servers that require authentication, may be
-            a quorum.
-          - V(null) also if the hosts are in several clusters.
+          - V(null) if unknown, because hosts that could not be observed, or servers that require authentication, may
+            form a quorum.
+          - Also V(null) if the hosts are in several clusters.
         type: bool
         sample: true
       parts:
         description:
-          - If the hosts with this C(etcd_cluster_name) are in several clusters, each of them, as an entry of its own.
-            Otherwise empty.
-          - The last part has no RV(clusters[].id) if it has the hosts that are in none of these clusters, or of which
-            that is not known.
+          - If the hosts with this C(etcd_cluster_name) are in several clusters (a split brain), one entry for each of
+            these clusters. Otherwise empty.
+          - If some hosts are in none of these clusters, or if their cluster is unknown, they form a last part that has
+            no RV(clusters[].id).
         type: list
         elements: dict
         sample: []
       unidentified:
-        description: Hosts that serve, but do not show the ID of their cluster. They may be in another one.
+        description:
+          - The hosts whose servers serve clients but do not reveal their cluster ID. They may be in another cluster.
         type: list
         elements: str
         sample: []
       findings:
         description:
-          - What makes the cluster slow, or will stop it, the most urgent first.
-          - Only found if the performance of the members was measured, as C(quorum.etcd.status) does.
+          - The measured problems that make the cluster slow or will stop it, with the most urgent problem first.
+          - Only available if the performance of the members was measured, as the playbook C(quorum.etcd.status) does.
         type: list
         elements: dict
         contains:
           code:
-            description: The kind of finding, which is stable and documented.
+            description: The code of the finding. Codes are stable and documented.
             type: str
             sample: disk-slow
           subject:
-            description: The member or cluster.
+            description: The member or cluster that the finding is about.
             type: str
             sample: etcd2
           reason:
@@ -94,12 +97,13 @@ RETURN:
             sample: >-
               the disk is slow: 99 % of 312 writes to the log in 2 s took up to 48 ms, and etcd needs less than 10 ms
           remedy:
-            description: What to do.
+            description: A suggestion for how to fix the problem.
             type: str
             sample: Give etcd a faster disk, or one of its own.
       alarms:
         description:
-          - The kinds of active alarms, V(NOSPACE) or V(CORRUPT). The cluster rejects writes while there is one.
+          - The types of the active alarms, V(NOSPACE) or V(CORRUPT). The cluster rejects writes while an alarm is
+            active.
         type: list
         elements: str
         sample: []
@@ -108,12 +112,14 @@ RETURN:
         type: dict
         sample: {"host": "etcd2", "path": "/srv/x.db", "time": 1790000000.0, "revision": 7, "proven": true}
       moments:
-        description: From when to when any moment can be restored, in seconds since the epoch, the earliest first.
+        description:
+          - The time ranges that point-in-time recovery can restore, earliest first. Each range has its start and end in
+            seconds since the epoch.
         type: list
         elements: list
         sample: [[1790000000.0, 1790003600.0]]
       damaged:
-        description: Newer snapshots whose checksum does not match.
+        description: Snapshots that are newer than RV(clusters[].backup), but whose checksum does not match.
         type: list
         elements: str
         sample: []
@@ -128,12 +134,12 @@ RETURN:
         elements: str
         sample: []
       backup_units:
-        description: For each of these hosts, the unit that takes its snapshots.
+        description: For each host in RV(clusters[].backup_failed), the unit that takes its snapshots.
         type: list
         elements: str
         sample: []
       scheduled:
-        description: Whether snapshots are taken regularly.
+        description: Whether snapshots are scheduled.
         type: bool
         sample: true
       fullest:
@@ -141,7 +147,7 @@ RETURN:
         type: dict
         sample: {"size": 20480, "quota": 0}
       free:
-        description: How many bytes defragmenting it would give back.
+        description: The number of bytes that defragmenting the database in RV(clusters[].fullest) would free.
         type: int
         sample: 4096
       reboots:
@@ -150,7 +156,9 @@ RETURN:
         elements: str
         sample: [etcd2 (a newer kernel is installed)]
       fencing:
-        description: With two data centers, why members are fenced, and what keeps fencing from working.
+        description:
+          - For a cluster in two data centers, the reasons why members are fenced, and the problems that prevent fencing
+            from working.
         type: list
         elements: str
         sample: []
@@ -160,11 +168,11 @@ RETURN:
         elements: dict
         contains:
           time:
-            description: When it was done on the last of the hosts, in seconds since the epoch.
+            description: The time at which the last host was changed, in seconds since the epoch.
             type: float
             sample: 1790000000.0
           hosts:
-            description: The hosts in their order.
+            description: The hosts, in the order in which they were changed.
             type: list
             elements: str
             sample: [etcd1, etcd3, etcd2]
@@ -173,7 +181,7 @@ RETURN:
             type: str
             sample: restart (is upgraded from 3.5.35 to 3.6.16)
       rows:
-        description: One entry for each member, and for each host without one.
+        description: One entry for each member, and for each host that has no member.
         type: list
         elements: dict
         contains:
@@ -182,7 +190,7 @@ RETURN:
             type: str
             sample: etcd1
           host:
-            description: The inventory host, empty for a member without one.
+            description: The inventory host of the member. Empty if the member has no host in the inventory.
             type: str
             sample: etcd1
           id:
@@ -193,13 +201,14 @@ RETURN:
             description:
               - V(leader), V(follower) or V(learner).
               - V(unstarted) for a member that has never started. V(down) for a member whose server is not running.
-              - V(unobserved) for a member that no host of this run has, or V(learner (unobserved\)) if it is a learner.
+              - V(unobserved) for a member that is on none of the hosts of this run, or V(learner (unobserved\)) if that
+                member is a learner.
               - V(unknown) for a member that does not report its role, or whose host could not be observed.
               - V(proxy) for a host that runs a proxy. V(none) for any other host whose member is in no member list.
             type: str
             sample: leader
           healthy:
-            description: Whether it answers a linearizable read and has no alarm V(CORRUPT).
+            description: Whether the member answers a linearizable read and has no V(CORRUPT) alarm.
             type: bool
             sample: true
           version:
@@ -215,11 +224,11 @@ RETURN:
             type: int
             sample: 16384
           raft_index:
-            description: The index of the last raft entry.
+            description: The index of the last Raft entry.
             type: int
             sample: 9
           lag:
-            description: The number of raft entries that it lags behind the leader.
+            description: The number of Raft entries by which the member lags behind the leader.
             type: int
             sample: 0
           alarms:
@@ -236,11 +245,12 @@ RETURN:
             type: bool
             sample: false
           valid_until:
-            description: When the first of its certificates expires, in seconds since 1970; null without TLS.
+            description:
+              - The earliest expiry time of the member's certificates, in seconds since the epoch. V(null) without TLS.
             type: float
             sample: 1890000000.0
           stands_by:
-            description: The data center of a member that stands by, else empty.
+            description: The data center of a standby member. Empty for other members.
             type: str
             sample: ams
           problem:

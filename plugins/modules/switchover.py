@@ -8,15 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: switchover
-short_description: Let the members of another data center vote instead of the present ones
+short_description: Make the standby members in another data center the voters
 version_added: 1.1.0
 description:
-  - Promotes the learners of one data center and removes the voters of the other one, in an order that leaves one of the
-    two with a majority but for a moment. The cluster serves meanwhile, and keeps its ID, revisions, watches and leases.
-  - Does not begin while a learner is unhealthy or far behind, or while there is an alarm. If it is interrupted, run it
-    again, with the same options.
-  - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. Servers of removed members exit, and
-    their data is of no use any more.
+  - Promotes the learners in one data center, and removes the voters in the other data center. The cluster continues to
+    serve clients, and keeps its ID, revisions, watches and leases.
+  - The changes are ordered so that one of the two data centers has a majority by itself, except for one brief interval.
+  - The switchover does not begin while a learner is unhealthy or far behind, or while an alarm is active. If the module
+    is interrupted, run it again with the same options.
+  - The servers of removed members exit, and their data cannot be used again.
+  - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -25,24 +26,24 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: partial
-    details: Only tells the first change.
+    details: Only reports the first change.
   diff_mode:
     support: none
   idempotent:
     support: full
 options:
   coming:
-    description: The IDs of the members that are to vote.
+    description: The IDs of the members that become voters.
     type: list
     elements: str
     required: true
   leaving:
-    description: The IDs of the members that are to leave.
+    description: The IDs of the members to remove.
     type: list
     elements: str
     required: true
   wait_timeout:
-    description: How many seconds to wait until it can begin, and then for all changes.
+    description: The number of seconds to wait until the switchover can begin, and then to wait for all changes.
     type: float
     default: 60
 author:
@@ -52,7 +53,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Let another data center serve
+- name: Switch over to another data center
   quorum.etcd.switchover:
     endpoints: ["https://192.0.2.11:2379", "https://198.51.100.11:2379"]
     coming: [8e9e05c52164694d]
@@ -67,7 +68,7 @@ changes:
   elements: str
   sample: [promote ams1, ams1 leads, remove fra1]
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: "Run the same command again: it goes on from there."

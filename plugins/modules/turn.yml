@@ -7,10 +7,11 @@ DOCUMENTATION:
   short_description: Run a host's step of a turn
   version_added: 0.1.0
   description:
-    - Runs the modules that the host's step in a plan needs, in this order. M(quorum.etcd.member) removes, adds or
-      updates a member, M(quorum.etcd.server) changes the host's server, and a new healthy member is promoted.
-    - Part of the role P(quorum.etcd.etcd#role), and not meant to be used without it. The plan comes from
-      M(quorum.etcd.plan).
+    - Runs the modules that the host's step in a plan needs. First M(quorum.etcd.member) removes, adds or updates a
+      member. Then M(quorum.etcd.server) changes the host's server. Finally, a new member is promoted once it is
+      healthy.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it. The plan comes
+      from M(quorum.etcd.plan).
     - Fails without changes if a host that this step depends on has failed.
   extends_documentation_fragment:
     - quorum.etcd._attributes
@@ -24,11 +25,11 @@ DOCUMENTATION:
       support: full
   options:
     plan:
-      description: The name of the variable with the result of M(quorum.etcd.host_plan).
+      description: The name of the variable that contains the result of M(quorum.etcd.host_plan).
       type: str
       required: true
     number:
-      description: The number of the turn, from 0.
+      description: The number of the turn, starting at V(0).
       type: int
       required: true
     phase:
@@ -38,29 +39,30 @@ DOCUMENTATION:
       default: turn
     last:
       description:
-        - Whether this is the last call for the turn. Servers that start together only become healthy once enough of
-          them run, so earlier calls return after a moment with RV(waiting=true). The play then knows which servers have
-          failed. If the others are not a quorum, the last call fails at once.
+        - Whether this is the last call for the turn.
+        - Servers that start together only become healthy once a quorum of them is running, so earlier calls return
+          after a few seconds with RV(waiting=true). The play then knows which servers have failed. If the remaining
+          servers cannot form a quorum, the last call fails immediately.
       type: bool
       default: false
     password:
-      description: The password of C(etcd_auth_user), if that is set.
+      description: The password of C(etcd_auth_user), if that variable is set.
       type: str
     new_password:
       description: Another password to try if O(password) is rejected.
       type: str
     restic:
-      description: The environment variables of restic for snapshots in a repository.
+      description: The environment variables of the restic repository for snapshots.
       type: dict
       default: {}
     token:
       description:
-        - The name of the variable with the result of M(quorum.etcd.discovery_token) on the host that has created the
-          token.
+        - The name of the variable that contains the result of M(quorum.etcd.discovery_token) on the host that created
+          the token.
       type: str
       default: __etcd_token
     discovery_password:
-      description: The password of C(etcd_discovery_user), if that is set.
+      description: The password of C(etcd_discovery_user), if that variable is set.
       type: str
   author:
     - The quorum.etcd authors (@quorum-etcd)
@@ -76,12 +78,13 @@ EXAMPLES: |
 RETURN:
   waiting:
     description:
-      - Whether the server runs but waits for others. Call the module again with O(phase=wait) and O(last=true).
+      - Whether the server is running but waits for other servers. If so, call the module again with O(phase=wait) and
+        O(last=true).
     returned: success, if a server was started
     type: bool
     sample: false
   left:
-    description: Whether the host was not changed because another one had failed.
-    returned: if it is true
+    description: Whether the host was not changed because another host had failed.
+    returned: if the host was not changed for this reason
     type: bool
     sample: true

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: usage_info
-short_description: Show what fills a database
+short_description: Show which keys use the space in a database
 version_added: 1.1.0
 description:
-  - Adds up the keys of a cluster by what their names begin with, and returns the largest and the most often written
-    ones.
-  - Reads a cluster in small answers, from one of the O(endpoints) that does not lead. etcd's API only has the present
-    values of keys. To see their history, too, which often takes most of the space, read a O(snapshot).
+  - Sums up the space that the keys of a cluster use, grouped by prefix. Also returns the largest keys and the most
+    frequently written keys.
+  - Reads the keys in small batches from one of the O(endpoints), preferably from a follower.
+  - etcd's API only returns the current values of keys. Old revisions often use most of the space. To include them, read
+    a O(snapshot) instead.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._info_module
@@ -24,8 +25,8 @@ extends_documentation_fragment:
 options:
   snapshot:
     description:
-      - The path of a snapshot to read instead of a cluster. It may be of any version of etcd.
-      - Neither a server nor programs of etcd are needed.
+      - The path of a snapshot to read instead of a cluster. The snapshot can be from any version of etcd.
+      - Reading a snapshot requires neither a server nor etcd binaries.
     type: path
 seealso:
   - module: quorum.etcd.snapshot
@@ -35,7 +36,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Show what fills a cluster
+- name: Show which keys use the space in a cluster
   quorum.etcd.usage_info:
     endpoints:
       - http://192.0.2.11:2379
@@ -43,7 +44,7 @@ EXAMPLES = r"""
   register: usage
   run_once: true
 
-- name: Show what fills a snapshot on this machine
+- name: Show which keys use the space in a snapshot on the controller
   quorum.etcd.usage_info:
     snapshot: backups/etcd-20261217T160000Z-infra1.db
   delegate_to: localhost
@@ -52,46 +53,48 @@ EXAMPLES = r"""
 
 RETURN = r"""
 msg:
-  description: The result as tables.
+  description: The result, formatted as tables.
   returned: success
   type: str
   sample: "keys: 12,034 with 10.2 MiB"
 total:
-  description: All keys.
+  description: The totals for all keys.
   returned: success
   type: dict
   contains: &usage
     count:
-      description: How many keys there are.
+      description: The number of keys.
       type: int
       sample: 12034
     size:
-      description: How many bytes they take in the database, with their present values.
+      description: The number of bytes that the keys and their current values use in the database.
       type: int
       sample: 10695475
     leased:
-      description: How many of them have a lease.
+      description: The number of keys that have a lease.
       type: int
       sample: 42
     revisions:
-      description: How many revisions of keys are kept, the present ones included. Only from a O(snapshot).
+      description:
+        - The number of stored revisions of the keys, including the current revisions. Only returned for a O(snapshot).
       type: int
       sample: 53201
     history:
       description:
-        - How many bytes former values and deleted keys take, which a compaction removes. Only from a O(snapshot).
+        - The number of bytes that previous values and deleted keys use. A compaction frees this space. Only returned
+          for a O(snapshot).
       type: int
       sample: 48234496
 prefixes:
   description:
-    - What many keys begin with, if these take at least a twentieth of the space. The largest is the first.
-    - A prefix may contain others.
+    - The key prefixes that use at least 5% of the space, largest first.
+    - The figures of a prefix include any longer prefixes that begin with it.
   returned: success
   type: list
   elements: dict
   contains:
     prefix:
-      description: The beginning of the names. What is not printable text is escaped, as in all names.
+      description: The prefix. As in all key names, characters that are not printable are escaped.
       type: str
       sample: /registry/events/
     <<: *usage
@@ -106,7 +109,7 @@ largest:
       type: str
       sample: /registry/configmaps/default/assets
     size:
-      description: How many bytes it takes.
+      description: The number of bytes that the key uses.
       type: int
       sample: 1048640
 most_written:
@@ -120,29 +123,29 @@ most_written:
       type: str
       sample: /registry/leases/kube-system/kube-scheduler
     writes:
-      description: How often it was written since it was created.
+      description: The number of writes to the key since it was created.
       type: int
       sample: 41230
 leases:
-  description: How many leases there are, with or without keys.
+  description: The number of leases, with or without keys.
   returned: success
   type: int
   sample: 17
 database:
-  description: The file of the server, or of the snapshot.
+  description: The database file of the server or of the snapshot.
   returned: success
   type: dict
   contains:
     size:
-      description: Its size in bytes.
+      description: The size of the file in bytes.
       type: int
       sample: 104857600
     free:
-      description: How many of them a defragmentation gives back now.
+      description: The number of bytes that a defragmentation would free now.
       type: int
       sample: 4096000
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Log in with a user and its password.

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: user
-short_description: Manage a user of etcd
+short_description: Manage an etcd user
 version_added: 0.1.0
 description:
-  - Creates, changes or removes a user of etcd.
+  - Creates, changes or removes an etcd user, and manages its password and roles.
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group
@@ -27,18 +27,20 @@ attributes:
   idempotent:
     support: partial
     details:
-      - While authentication is off, etcd compares no passwords. The O(password) of a user that exists is then set each
-        time, unless O(update_password=on_create).
+      - While authentication is disabled, etcd cannot check passwords. The O(password) of an existing user is then set
+        in every run, unless O(update_password=on_create).
 options:
   name:
-    description: The user.
+    description: The name of the user.
     type: str
     required: true
   password:
-    description: The user's password. It, or O(no_password), is required for a new user.
+    description: The password of the user. A new user requires either this option or O(no_password=true).
     type: str
   update_password:
-    description: Whether the O(password) of a user that exists is changed where it differs, or only set for a new user.
+    description:
+      - V(always) changes the password of an existing user if it differs from O(password).
+      - V(on_create) only sets the password for a new user.
     type: str
     choices:
       - always
@@ -46,12 +48,13 @@ options:
     default: always
   no_password:
     description:
-      - Whether the user logs in by a client certificate only. Its common name is the user's name, and it needs gRPC.
-      - While authentication is off, a user that exists stays as it is.
+      - Whether the user has no password, and can only log in with a client certificate. The common name of the
+        certificate must be the name of the user, and the client must use gRPC.
+      - While authentication is disabled, this option does not change an existing user.
     type: bool
     default: false
   roles:
-    description: The user's roles, which must exist. Where it is not set, they stay as they are.
+    description: The roles of the user, which must already exist. If not set, the user's roles are not changed.
     type: list
     elements: str
   append:
@@ -59,7 +62,7 @@ options:
     type: bool
     default: false
   state:
-    description: Whether the user exists.
+    description: Whether the user should exist.
     type: str
     choices:
       - present
@@ -104,13 +107,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 roles:
-  description: The user's roles now, or as they would be in check mode.
+  description: The resulting roles of the user, or in check mode the roles that the user would have.
   returned: success
   type: list
   elements: str
   sample: [app]
 remedy:
-  description: What to do next.
+  description: A suggestion for how to fix the failure.
   returned: failure
   type: str
   sample: Set password or no_password.

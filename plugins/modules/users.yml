@@ -7,8 +7,9 @@ DOCUMENTATION:
   short_description: Manage authentication and users of a planned cluster
   version_added: 0.1.0
   description:
-    - Calls M(quorum.etcd.auth) on this host, with the connection that the plan has for it.
-    - A part of the role P(quorum.etcd.etcd#role), of no use without it. The plan comes from M(quorum.etcd.plan).
+    - Calls M(quorum.etcd.auth) on this host, with the connection settings from the host's plan.
+    - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it. The plan comes
+      from M(quorum.etcd.plan).
   extends_documentation_fragment:
     - quorum.etcd._attributes
   attributes:
@@ -20,14 +21,14 @@ DOCUMENTATION:
       support: full
   options:
     plan:
-      description: The name of the variable with the result of M(quorum.etcd.plan).
+      description: The name of the variable that contains the result of M(quorum.etcd.host_plan).
       type: str
       required: true
     enabled:
-      description: Whether authentication is on. Where it is not set, it stays as it is.
+      description: Whether authentication is enabled. If not set, the current state is kept.
       type: bool
     users:
-      description: The users by name, as in the variable C(etcd_users).
+      description: The users, keyed by name, in the format of the variable C(etcd_users).
       type: dict
       default: {}
     user:
@@ -37,7 +38,7 @@ DOCUMENTATION:
       description: The password of O(user).
       type: str
     new_password:
-      description: The password that O(user) gets.
+      description: A new password for O(user).
       type: str
   author:
     - The quorum.etcd authors (@quorum-etcd)
@@ -53,7 +54,7 @@ EXAMPLES: |
       password: "{{ vaulted_root_password }}"
 RETURN:
   enabled:
-    description: Whether authentication is on now, or would be in check mode.
+    description: Whether authentication is now enabled, or in check mode would be enabled.
     returned: success
     type: bool
     sample: true

@@ -8,16 +8,17 @@ DOCUMENTATION:
   version_added: 0.1.0
   description:
     - Validates the variables of the role that contains this task, against the role's argument specification.
-    - Gathers facts first if the variables depend on facts that are missing. If not, it does not connect to the host.
-    - Lists and dictionaries can also be empty or strings, as from an INI inventory or C(-e NAME=VALUE). See the filter
-      P(quorum.etcd.typed#filter).
-    - Part of the roles of this collection, and not meant to be used without them.
+    - If the variables depend on facts that are missing, the module gathers facts first. Otherwise, it does not connect
+      to the host.
+    - Variables for lists and dictionaries can also be empty, or be strings, as they are in an INI inventory or with
+      C(-e NAME=VALUE). See the filter P(quorum.etcd.typed#filter).
+    - This module is part of the roles of this collection, and is not meant to be used without them.
   extends_documentation_fragment:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
     required_tag:
-      description: A tag of all tasks of the role. It is an error to skip it (C(--skip-tags)).
+      description: A tag that all tasks of the role have. The module fails if this tag is skipped with C(--skip-tags).
       type: str
   author:
     - The quorum.etcd authors (@quorum-etcd)

@@ -164,7 +164,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
         if params["user"] != ROOT or not password:
             raise InvalidInput(
                 "Only root can enable authentication.",
-                remedy="Set user to root, and password to the one that it gets.",
+                remedy="Set user to root, and password to the password that root should have.",
             )
         check()
     users = [_converge_user(accounts, options) for options in params["users"]]
@@ -197,11 +197,14 @@ def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> No
                 remedy="Keep one entry for each user.",
             )
         if user["name"] == ROOT:
-            raise InvalidInput("root is not one of the users.", remedy="Set password and new_password for it.")
+            raise InvalidInput(
+                "root must not be listed in users.",
+                remedy="Remove root from users. To change its password, set password and new_password.",
+            )
         if user["name"] == login:
             raise InvalidInput(
                 f"{login} is the user that this module logs in with, and would lose the role root.",
-                remedy="Leave it out, or log in as another user.",
+                remedy="Remove this user from users, or log in as another user.",
             )
         if user["state"] == "present" and bool(user["password"]) == user["certificate"]:
             raise InvalidInput(f"{user['name']} needs a way to log in.", remedy="Set either password or certificate.")

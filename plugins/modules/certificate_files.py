@@ -149,11 +149,15 @@ def validate_files(params: t.Mapping[str, t.Any]) -> None:
     for name in (*params["keys"], *params["files"], *params["read"], *params["absent"]):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
             raise InvalidInput(
-                f"{name!r} is not the name of a file below {params['path']}.", remedy="Use one such as etcd/ca.crt."
+                f"{name!r} is not the name of a file below {params['path']}.",
+                remedy="Use a relative path such as etcd/ca.crt.",
             )
     for name, text in params["files"].items():
         if not isinstance(text, str):
-            raise InvalidInput(f"files: The content of {name} is not text.", remedy="Use certificates as PEM text.")
+            raise InvalidInput(
+                f"files: The content of {name} is not a string.",
+                remedy="Pass each certificate as a string in PEM format.",
+            )
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -165,7 +169,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     owner = Owner.named(params["owner"], group) if params["owner"] else Owner(current.user, group or current.group)
     if owner.unprivileged and (owner.user != current.user or group not in ("", current.group)):
         raise InvalidInput(
-            f"{current.user} cannot give files to {owner.user} and the group {owner.group}.",
+            f"{current.user} cannot change the owner of files to {owner.user} and the group {owner.group}.",
             remedy="Set become: true, or leave owner and group out.",
         )
     actions = []
@@ -176,7 +180,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
                 owner.create(module.run_command, home=params["home"])
         elif not module.check_mode:  # in check mode, an earlier task may only have predicted their creation
             raise InvalidInput(
-                f"The user {owner.user} or the group {owner.group} does not exist.", remedy="Create them."
+                f"The user {owner.user} or the group {owner.group} does not exist.",
+                remedy="Create the user and the group.",
             )
     read_only = params["read_only"] and not owner.unprivileged
     directory = KeyDirectory(

@@ -378,11 +378,13 @@ def wanted_by(params: t.Mapping[str, t.Any], now: float) -> Wanted:
         since = moment_before(params["since"] or "1h", now)
         until = moment_before(params["until"], now) if params["until"] else now
     except ValueError as error:
-        raise InvalidInput(f"{error}.", remedy="Correct it, or write how long ago it was, such as 2h.") from error
+        raise InvalidInput(
+            f"{error}.", remedy="Correct the time, or give a duration before now, such as 2h."
+        ) from error
     if since >= until:
-        raise InvalidInput("The time in since is not before the one in until.", remedy="Correct since and until.")
+        raise InvalidInput("since must be earlier than until.", remedy="Correct since and until.")
     if params["limit"] < 1:
-        raise InvalidInput("The limit is less than 1.", remedy="Set limit to how many changes to return.")
+        raise InvalidInput("The limit is less than 1.", remedy="Set limit to the maximum number of changes to return.")
     all_kinds = [KEYS] if params["keys"] else [kind for kind in KINDS if kind != COMPACTIONS]
     return Wanted(
         since,
@@ -408,8 +410,8 @@ def programs(params: t.Mapping[str, t.Any]) -> Programs:
             return programs_of(params["config_dir"])
     directory = params["programs"] or os.path.dirname(shutil.which("etcd") or "")
     if not os.path.exists(os.path.join(directory, "etcd")):
-        remedy = "Set programs to the directory that has it."
-        raise Refused("This host has no etcd to read the log with.", remedy=remedy, needs={})
+        remedy = "Set programs to the directory that contains the etcd binary."
+        raise Refused("This host has no etcd binary with which to read the WAL archive.", remedy=remedy, needs={})
     return Programs(directory)
 
 
@@ -444,7 +446,12 @@ def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) 
     if repository is None or not older:
         return []
     theirs = clusters_text(older, time.time())
-    return [f"Not all of that time is in the log. The repository also has that of {theirs}. {repository.remedy}"]
+    return [
+        (
+            "The WAL archive does not cover the whole time range. "
+            f"The repository also has backups of {theirs}. {repository.remedy}"
+        )
+    ]
 
 
 def all_kept(

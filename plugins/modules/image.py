@@ -154,7 +154,7 @@ progress:
   returned: after O(return_after) seconds
   type: str
   version_added: 1.1.0
-  sample: gets the image gcr.io/etcd-development/etcd:v3.6.16
+  sample: pulls the image gcr.io/etcd-development/etcd:v3.6.16
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -197,7 +197,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     def install() -> dict[str, t.Any]:
         return result_of(desired, ensure(desired, engine, fetcher=fetcher, check_mode=module.check_mode))
 
-    return in_background(install, lambda: f"gets the image {desired.name}", params)
+    return in_background(install, lambda: f"pulls the image {desired.name}", params)
 
 
 def main() -> None:

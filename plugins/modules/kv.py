@@ -194,7 +194,9 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
         if current == desired or check_mode or _write(clients, key, desired, entry):
             break
     else:
-        raise Unavailable(f"Others wrote the key {params['key']} each time before it could be written.")
+        raise Unavailable(
+            f"The key {params['key']} was not written, because other clients changed it during each attempt."
+        )
     before = None if first is None else first.value
     result: Result = {
         "changed": before != desired,

@@ -98,9 +98,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Read the key, or all keys with the prefix, and return the entries and their count as the module's result."""
     params = module.params
     if not params["key"] and not params["prefix"]:
-        raise InvalidInput("The key is empty.", remedy="Set key, or prefix to read all keys.")
+        raise InvalidInput("The key is empty.", remedy="Set key, or set prefix=true to read all keys.")
     if params["limit"] < 0:
-        raise InvalidInput(f"limit must not be negative, as {params['limit']} is.")
+        raise InvalidInput(f"limit must not be negative, but is {params['limit']}.")
     with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
         entries, count = read_keys(
             clients, params["key"], prefix=params["prefix"], form=params["format"], limit=params["limit"]

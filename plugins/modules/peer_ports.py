@@ -124,8 +124,8 @@ def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
         ]
         raise Refused(
             f"{'; '.join(closed_ports)}. No new member was started.",
-            remedy="Open it for all members, for example with etcd_firewall: true. If it is open in spite of this, set "
-            "etcd_verify_ports: false.",
+            remedy="Open the port for all members, for example with etcd_firewall: true. If you are sure that it is "
+            "open, set etcd_verify_ports: false.",
             closed=closed,
         )
 

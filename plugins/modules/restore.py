@@ -212,7 +212,7 @@ progress:
     - It also names any backup that has a later time than the snapshot, but a lower revision.
   returned: if O(state) is V(listed) or O(source) is V(restic)
   type: str
-  sample: "cluster etcd: the snapshot is that of 9f31c5b1aa3e7d02, infra1"
+  sample: "cluster etcd: the snapshot belongs to 9f31c5b1aa3e7d02, infra1"
   version_added: 1.1.0
 copied:
   description: The names of the files in O(copy_to).
@@ -337,7 +337,7 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
     that the repository could not be checked. Returns an empty string if there is neither a backup nor a problem.
     """
     if problem:
-        return f"cluster {cluster}: not known whether the repository has backups of a former cluster. {problem}"
+        return f"cluster {cluster}: could not check the repository for backups of a previous cluster. {problem}"
     if not found:
         return ""
     newest = found[0]
@@ -348,7 +348,7 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
         [
             f"cluster {cluster}: a NEW, EMPTY cluster starts now, and the repository has backups of",
             *(f"    {each.described(now)}" for each in found),
-            f"  If that is the one you want back: ansible-playbook … {' '.join(command)}",
+            f"  To restore that cluster instead: ansible-playbook … {' '.join(command)}",
         ]
     )
 
@@ -366,7 +366,7 @@ def provided(module: AnsibleModule) -> Result:
     _remove(kept)  # a killed run may have left this file behind
     if params["source"] == "data" and params["backups"] == datadir.beside(params["data_dir"]):
         if module.check_mode:
-            module.warn("The rehearsal ends here: the data is that of an interrupted restore.")
+            module.warn("The test restore ends here, because the data belongs to an interrupted restore.")
             return {"changed": False, "actions": []}
         restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
         params["backups"] = None
@@ -374,7 +374,7 @@ def provided(module: AnsibleModule) -> Result:
         file, shown = os.path.join(directory, FILE), os.path.join(datadir.beside(params["data_dir"]), FILE)
         programs = _programs(module)
         if programs is None:
-            module.warn("The rehearsal ends here: this host does not have all programs yet. A restore installs them.")
+            module.warn("The test restore ends here, because this host lacks binaries that a real restore installs.")
             return {"changed": False, "actions": []}
         result = _made(module, programs, file)
         if params["copy_to"]:
@@ -402,7 +402,7 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         if not params["restic"]:
             raise InvalidInput(
                 "etcd_backup_restic is empty, so there is no repository to restore from.",
-                remedy="Set it as it was when the backups were taken.",
+                remedy="Set it to the value that it had when the backups were taken.",
             )
         repository = _repository(params)
         others = repository.verified_others()
@@ -410,7 +410,7 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         owner = Kept((), (snapshot,)).identity
         with open(f"{file}{_IDS}", "w", encoding="utf-8") as stream:
             json.dump(snapshot.ids if identity.is_same(owner) else (), stream)
-        text = f"cluster {cluster}: the snapshot is that of {owner.label}"
+        text = f"cluster {cluster}: the snapshot belongs to {owner.label}"
         text += later_backup_text(snapshot, repository.compared) if moment is None else ""
         if others:
             text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
@@ -456,10 +456,10 @@ def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str
     if last.is_log:
         advice = f"use -e etcd_restore=restic@{utc_text(last.time)}"
     else:
-        advice = f"get its file with `restic restore {last.entry_id[:8]} --target DIR`, and name that in etcd_restore"
+        advice = f"run `restic restore {last.entry_id[:8]} --target DIR`, and set etcd_restore to the resulting file"
     return (
-        f". A backup of {moment_text(last.time)} is later by the clock, but only has revision {last.revision:,}. "
-        "Either that clock was ahead, or the machines were reset to an image and went on from there. To restore that "
+        f". A backup of {moment_text(last.time)} has a later timestamp, but only has revision {last.revision:,}. "
+        "Either the clock was ahead at that time, or the machines were later reset to a disk image. To restore that "
         f"backup instead, {advice}"
     )
 
@@ -521,8 +521,8 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
     """
     if furthest.time < now - _OUTDATED <= archived_until:
         raise Refused(
-            f"The cluster had revision {furthest.revision:,} at {moment_text(furthest.time)}, and has gone on from an "
-            "older state since then. Neither state has all writes.",
+            f"The cluster had revision {furthest.revision:,} at {moment_text(furthest.time)}, and has since continued "
+            "from an older state. Neither state has all writes.",
             remedy=f"Choose a state: -e etcd_restore={utc_text(furthest.time)}, or "
             f"-e etcd_restore={utc_text(archived_until)}.",
         )
@@ -535,9 +535,8 @@ def verify_age(reached: float, now: float, service: str) -> None:
     """
     if reached < now - _OUTDATED:
         raise Refused(
-            f"The log on this host is archived until {moment_text(reached)}, and not until now: later writes would be "
-            "lost.",
-            remedy=f"Check `journalctl --unit={service}-backup-log` there. To restore all the same, add "
+            f"The WAL archive on this host ends at {moment_text(reached)}, so a restore would lose all later writes.",
+            remedy=f"Check `journalctl --unit={service}-backup-log` on this host. To restore anyway, add "
             f"-e etcd_restore={utc_text(math.ceil(reached))}.",
         )
 
@@ -593,7 +592,7 @@ def prepared(module: AnsibleModule) -> Result:
     if programs is None or params["size"] is not None or is_missing:
         return result
     if not params["initial_cluster"] or not params["token"]:
-        raise InvalidInput("New data of a member needs initial_cluster and token.", remedy="Set both for all members.")
+        raise InvalidInput("state=prepared requires initial_cluster and token.", remedy="Set both for all members.")
     member = fill(restore.NewMember, params, former_ids=former_ids)
     try:
         restore.verify_quota(Space(os.path.getsize(snapshot), params["quota"]))
@@ -642,9 +641,9 @@ def verified(module: AnsibleModule) -> Result:
             return {"changed": False, "actions": restore.verify_cluster(clients, time, _VERIFY)}
         except (PermissionDenied, Unauthenticated) as error:
             raise Refused(
-                f"The data is restored, and with it the users and passwords of that time: {error.message}",
-                remedy="Run quorum.etcd.site with the former password in etcd_auth_password, and the present one in "
-                "etcd_auth_new_password.",
+                f"The data is restored, including the users and passwords from the backup: {error.message}",
+                remedy="Run quorum.etcd.site with the password from the time of the backup in etcd_auth_password, and "
+                "the current password in etcd_auth_new_password.",
             ) from error
 
 

@@ -257,7 +257,10 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
 
 def diff(restored: Restored) -> dict[str, str]:
     """Build a diff of the first changed key names. The diff contains no values, because values may be secrets."""
-    before = {**dict.fromkeys(restored.deleted.names, ""), **dict.fromkeys(restored.updated.names, ": another value")}
+    before = {
+        **dict.fromkeys(restored.deleted.names, ""),
+        **dict.fromkeys(restored.updated.names, ": the current value"),
+    }
     after = {
         **dict.fromkeys(restored.created.names, ""),
         **dict.fromkeys(restored.updated.names, ": the value in the snapshot"),

@@ -602,9 +602,10 @@ def _refuse_foreign_directories(directories: t.Iterable[str], data_dir: str, own
         user = Owner.of(os.stat(directory)).user
         if user != owner.user:
             raise Refused(
-                f"The server names {directory} as its directory, but that belongs to {user}, not to {owner.user}. "
-                "Nothing was changed.",
-                remedy=f"If it is the member's directory, give it to {owner.user}. Otherwise stop the server first.",
+                f"The server's settings refer to the directory {directory}, which belongs to {user}, not to "
+                f"{owner.user}. Nothing was changed.",
+                remedy=f"If it is the member's directory, change its owner to {owner.user}. Otherwise, stop the "
+                "server first.",
             )
 
 

@@ -1360,7 +1360,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     warnings = []
     if observed.process is not None and not observed.process.executable:
         warnings.append(
-            f"Process {observed.process.pid} belongs to another user, so its program and settings cannot be read. "
+            f"Process {observed.process.pid} belongs to another user, so its executable and settings cannot be read. "
             "Set become: true."
         )
     if observed.backup is not None and observed.backup.problem:

@@ -285,7 +285,9 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
             module.warn(f"The metrics of the snapshot cannot be written: {error}.")
     copied = hand_over([snapshot.path, f"{snapshot.path}.json"], params["fetch"]) if params["fetch"] else []
     result = {"changed": True, "snapshot": dataclasses.asdict(snapshot), "removed": removed, "copied": copied}
-    return {**result, "failed": True, "msg": f"The snapshot is not in the repository. {problem}"} if problem else result
+    if problem:
+        return {**result, "failed": True, "msg": f"The snapshot was not stored in the repository. {problem}"}
+    return result
 
 
 def main() -> None:

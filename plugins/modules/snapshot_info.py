@@ -131,7 +131,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     damaged = [snapshot["path"] for snapshot in listed_snapshots if not is_whole(snapshot["path"])]
     if damaged:
         raise DataError(
-            f"Damaged, their checksums do not match: {', '.join(damaged)}.",
+            f"These snapshots are damaged, because their checksums do not match: {', '.join(damaged)}.",
             remedy="Remove them, and take a new snapshot.",
             snapshots=listed_snapshots,
             damaged=damaged,

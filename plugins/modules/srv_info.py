@@ -401,7 +401,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_timeout(params["timeout"])
     for address in params["resolvers"] or ():
         if ip_of(address.partition("%")[0]) is None:
-            raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use the address.")
+            raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
     use_dnspython()
     expected = expected_of(params)
     system = params["resolvers"] is None if params["system"] is None else params["system"]

@@ -149,9 +149,11 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     """
     name, password = params["name"], params["password"]
     if password == "":
-        raise InvalidInput(f"The password of {name} is empty.", remedy="Set one, or no_password.")
+        raise InvalidInput(f"The password of {name} is empty.", remedy="Set a password, or no_password=true.")
     if params["no_password"] and password is not None:
-        raise InvalidInput(f"{name} has a password, and no_password is set.", remedy="Leave one of them out.")
+        raise InvalidInput(
+            f"{name} has a password, and no_password is set.", remedy="Remove either password or no_password."
+        )
     observed = accounts.roles_of(name)
     before = {} if observed is None else {name: {"roles": sorted(observed)}}
     if params["state"] == "absent":

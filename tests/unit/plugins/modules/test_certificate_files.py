@@ -32,7 +32,7 @@ def test_a_certificate_is_text(
     options = {"path": str(path), "files": {"ca.crt": text}, "_ansible_check_mode": check_mode}
     with patch_module_args(options), pytest.raises(SystemExit):
         certificate_files.main()
-    assert "The content of ca.crt is not text" in json.loads(capfd.readouterr().out)["msg"]
+    assert "The content of ca.crt is not a string" in json.loads(capfd.readouterr().out)["msg"]
     assert not path.exists()
 
 
@@ -88,20 +88,20 @@ def test_remedies(capfd: pytest.CaptureFixture[str], tmp_path: Path, monkeypatch
     for name in ("/etc/ca.crt", "../ca.crt", "tls//ca.crt", ".ca.crt"):
         tried(
             "modules/certificate_files.py",
-            "Use one such as etcd/ca.crt.",
+            "Use a relative path such as etcd/ca.crt.",
             lambda name=name: call(read=[name]),  # type: ignore[misc]
             lambda: call(read=["etcd/ca.crt"]),
         )
     tried(
         "modules/certificate_files.py",
-        "Use certificates as PEM text.",
+        "Pass each certificate as a string in PEM format.",
         lambda: call(files={"ca.crt": None}),
         lambda: call(files={"ca.crt": "-----BEGIN CERTIFICATE-----\n"}),
     )
     monkeypatch.setattr(Owner, "unprivileged", False)
     tried(
         "modules/certificate_files.py",
-        "Create them.",
+        "Create the user and the group.",
         lambda: call(keys=["client"], owner="app", group="app"),
         create,
     )

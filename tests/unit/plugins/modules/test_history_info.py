@@ -22,7 +22,7 @@ def test_what_has_no_meaning() -> None:
     for since in ("yesterday", "5", "2026-02-30 14:05"):
         tried(
             "modules/history_info.py",
-            "Correct it, or write how long ago it was, such as 2h.",
+            "Correct the time, or give a duration before now, such as 2h.",
             lambda since=since: wanted(since=since),  # type: ignore[misc]
             lambda: wanted(since="1970-01-01 14:05"),
             lambda: wanted(since="2h"),
@@ -35,7 +35,7 @@ def test_what_has_no_meaning() -> None:
     )
     tried(
         "modules/history_info.py",
-        "Set limit to how many changes to return.",
+        "Set limit to the maximum number of changes to return.",
         lambda: wanted(limit=0),
         lambda: wanted(limit=1),
     )
@@ -46,7 +46,7 @@ def test_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
     (tmp_path / "etcd").touch()
     tried(
         "modules/history_info.py",
-        "Set programs to the directory that has it.",
+        "Set programs to the directory that contains the etcd binary.",
         lambda: history_info.programs({"config_dir": None, "programs": None}),
         lambda: history_info.programs({"config_dir": None, "programs": str(tmp_path)}),
     )

@@ -270,7 +270,7 @@ def test_what_makes_no_sense(cluster: FakeCluster, call: Call) -> None:
     )
     tried(
         "modules/kv_info.py",
-        "Set key, or prefix to read all keys.",
+        "Set key, or set prefix=true to read all keys.",
         lambda: call(kv_info, key=""),
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="", prefix=True),
@@ -318,6 +318,6 @@ def test_others_that_write_the_same_key(cluster: FakeCluster) -> None:
     assert kv.converge([Client(transport)], PARAMS, check_mode=False)["changed"] is True
     assert value_of(cluster, b"k") == b"ours"
     transport.times = 100
-    with pytest.raises(Unavailable, match="Others"):
+    with pytest.raises(Unavailable, match="other clients changed it"):
         kv.converge([Client(transport)], {**PARAMS, "value": "other"}, check_mode=False)
     assert value_of(cluster, b"k") == b"theirs"

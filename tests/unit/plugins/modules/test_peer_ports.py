@@ -87,7 +87,7 @@ def test_remedies(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyP
     )
     tried(
         "modules/peer_ports.py",
-        "Open it for all members, for example with etcd_firewall: true. If it is open in spite of this, set "
+        "Open the port for all members, for example with etcd_firewall: true. If you are sure that it is open, set "
         "etcd_verify_ports: false.",
         lambda: call(closed=True),
         call,

@@ -49,8 +49,8 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
 
     tried(
         "modules/restore.py",
-        "Run quorum.etcd.site with the former password in etcd_auth_password, and the present one in "
-        "etcd_auth_new_password.",
+        "Run quorum.etcd.site with the password from the time of the backup in etcd_auth_password, and the "
+        "current password in etcd_auth_new_password.",
         lambda: verified("present"),
         lambda: verified("former"),
     )
@@ -239,7 +239,7 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
 
     tried(
         "modules/restore.py",
-        "Check `journalctl --unit=events-backup-log` there. To restore all the same, add "
+        "Check `journalctl --unit=events-backup-log` on this host. To restore anyway, add "
         "-e etcd_restore=1970-01-01T00:10:01Z.",
         lambda: restore.verify_age(600.5, 3600.0, "events"),
         lambda: restore.verify_age(3599.0, 3600.0, "events"),
@@ -280,7 +280,7 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
     monkeypatch.setattr(OwnBackups, "verified_others", lambda _self: [])
     tried(
         "modules/restore.py",
-        "Set it as it was when the backups were taken.",
+        "Set it to the value that it had when the backups were taken.",
         make,
         lambda: make(RESTIC_REPOSITORY="/mnt/nas"),
     )
@@ -305,7 +305,7 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
     for program in ("restic", "etcd"):
         warnings.clear()
         assert restore.provided(module) == {"changed": False, "actions": []}
-        assert "The rehearsal ends here" in warnings[0]
+        assert "The test restore ends here" in warnings[0]
         (tmp_path / program).touch(mode=0o755)
     module.check_mode = False
     (tmp_path / "restic").unlink()
@@ -318,8 +318,8 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
     [
         ("""[ "$1" = cat ] && echo '{"id": "a"}' || echo '[]'""", ""),
         ("echo 'Fatal: repository does not exist' >&2; exit 10", ""),
-        ("echo 'Fatal: wrong password' >&2; exit 12", "not known whether .* a former cluster. .*wrong password"),
-        ("echo nothing", "not known whether"),
+        ("echo 'Fatal: wrong password' >&2; exit 12", "could not check .* a previous cluster. .*wrong password"),
+        ("echo nothing", "could not check the repository"),
     ],
 )
 def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(

@@ -87,7 +87,7 @@ def test_unless_waited_for(capfd: pytest.CaptureFixture[str]) -> None:
     )
     tried(
         "modules/srv_info.py",
-        "Use the address.",
+        "Use its IP address.",
         lambda: run_module(capfd, resolvers=["dns.example.com"]),
         lambda: run_module(capfd, resolvers=["192.0.2.53"]),
     )

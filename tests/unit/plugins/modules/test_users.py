@@ -61,14 +61,14 @@ def test_what_a_user_needs(call: Call) -> None:
     )
     tried(
         "modules/user.py",
-        "Set one, or no_password.",
+        "Set a password, or no_password=true.",
         lambda: call(user, name="c", **ROOT, password=""),
         lambda: call(user, name="c", **ROOT, password="p"),
         lambda: call(user, name="d", **ROOT, no_password=True),
     )
     tried(
         "modules/user.py",
-        "Leave one of them out.",
+        "Remove either password or no_password.",
         lambda: call(user, name="e", **ROOT, password="p", no_password=True),
         lambda: call(user, name="e", **ROOT, password="p"),
         lambda: call(user, name="f", **ROOT, no_password=True),
@@ -141,14 +141,14 @@ def test_users_with_authentication(call: Call) -> None:
     )
     tried(
         "modules/auth.py",
-        "Leave it out, or log in as another user.",
+        "Remove this user from users, or log in as another user.",
         lambda: call(auth, user="admin", password="secret", users=[APP, {"name": "admin", "password": "new"}]),
         lambda: call(auth, user="admin", password="secret", users=[APP]),
         lambda: call(auth, **root, users=[APP, {"name": "admin", "password": "new"}]),
     )
     tried(
         "modules/auth.py",
-        "Set password and new_password for it.",
+        "Remove root from users. To change its password, set password and new_password.",
         lambda: call(auth, **root, users=[APP, {"name": "root", "password": "new"}]),
         lambda: call(auth, password="secret", new_password="new", users=[APP]),
     )
@@ -167,7 +167,7 @@ def test_authentication_is_enabled(call: Call, cluster: ClusterWithUsers) -> Non
 
     tried(
         "modules/auth.py",
-        "Set user to root, and password to the one that it gets.",
+        "Set user to root, and password to the password that root should have.",
         lambda: call(auth, state="enabled", user="admin", password="secret"),
         lambda: call(auth, state="enabled", user="root", password="secret"),
     )

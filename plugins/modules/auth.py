@@ -147,7 +147,7 @@ from ..module_utils._cluster.users.changes import ACCESS, ROOT, User, parse_perm
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
-Shown = t.Dict[str, t.Any]
+UserDiff = t.Dict[str, t.Any]
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
@@ -210,7 +210,7 @@ def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> No
             raise InvalidInput(f"{user['name']} needs a way to log in.", remedy="Set either password or certificate.")
 
 
-def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[Shown | None, Shown | None]:
+def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[UserDiff | None, UserDiff | None]:
     """Create, update or remove one user together with the role of the same name.
 
     Returns the user's permissions before and after the change, for the diff. Each is ``None`` if the user does not

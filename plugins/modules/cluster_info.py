@@ -272,13 +272,13 @@ from ..module_utils._core.model import ObservedEndpoint
 from ..module_utils._machine.waiting import look_until
 from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
-CHECK_TIMEOUT = 1.5
-PAUSE = 0.25
+HEALTH_CHECK_TIMEOUT_SECONDS = 1.5
+POLL_INTERVAL_SECONDS = 0.25
 
-_MISSED = {"quorum": "had no quorum", "healthy": "was not healthy", "complete": "was not complete"}
+_TIMEOUT_REASONS = {"quorum": "had no quorum", "healthy": "was not healthy", "complete": "was not complete"}
 
 
-def result_of(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
+def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
     """Build the module's result from the health of the cluster and the responses of its endpoints."""
     return {
         **{name: getattr(now, name) for name in ("cluster_id", "version", "downgrade", "healthy", "complete")},
@@ -310,13 +310,13 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
     def look() -> dict[str, t.Any]:
         seen = observe()
-        return result_of(health_of(*seen), seen.observed)
+        return build_result(health_of(*seen), seen.observed)
 
     if wait_for is None:
         return look()
-    result = look_until(look, lambda seen: seen[wait_for], wait_timeout, PAUSE)
+    result = look_until(look, lambda seen: seen[wait_for], wait_timeout, POLL_INTERVAL_SECONDS)
     if not result[wait_for]:
-        missed = f"The cluster {_MISSED[wait_for]} within {wait_timeout:g} s. "
+        missed = f"The cluster {_TIMEOUT_REASONS[wait_for]} within {wait_timeout:g} s. "
         raise QuorumError(missed + " ".join(result["problems"]), **result)
     return result
 
@@ -330,7 +330,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     connection = connection_of(params)
     with contextlib.closing(cluster_client_of(params, connection, whole=params["cluster"])) as cluster_client:
         return gather(
-            lambda: cluster_client.observe(timeout=min(CHECK_TIMEOUT, connection.timeout)),
+            lambda: cluster_client.observe(timeout=min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)),
             params["wait_for"],
             params["wait_timeout"],
         )

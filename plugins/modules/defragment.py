@@ -132,7 +132,7 @@ from ..module_utils._rollout.defragment import DefragmentRequest, defragment
 from ..module_utils._rollout.relay import reachable
 
 
-def request_of(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
+def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
     """Build the defragmentation request from the module's options.
 
     The first endpoint is the member to defragment. Any further endpoints are its peers.
@@ -158,7 +158,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         clock=time,
         lock=Lock(f"defragment on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )
-    result = defragment(access, request_of(params), check_mode=module.check_mode)
+    result = defragment(access, build_request(params), check_mode=module.check_mode)
     if result.changed and params["config_dir"] and not module.check_mode:
         note_change(params["config_dir"], f"defragment ({', '.join(result.notes or result.actions)})", time.time())
     return {name: getattr(result, name) for name in ("changed", "actions", "notes", "warnings")}

@@ -222,7 +222,7 @@ def converge(
         "token": after.token,
         "url": after.url,
         "size": after.size,
-        "diff": {"before": _side(outcome.before), "after": _side(after)},
+        "diff": {"before": _diff_side(outcome.before), "after": _diff_side(after)},
     }
     if params["state"] == "present":
         is_known = outcome.after is not None
@@ -232,7 +232,7 @@ def converge(
     return result
 
 
-def _side(observed: ObservedToken | None) -> Result:
+def _diff_side(observed: ObservedToken | None) -> Result:
     """Return the token's name, size and registrations for the diff, or an empty dict if the token does not exist."""
     if observed is None or not observed.exists:
         return {}

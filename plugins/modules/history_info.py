@@ -344,7 +344,7 @@ from ..module_utils._data_directory.datadir import observe
 from ..module_utils._machine.unresponsive import require_responsive
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, run_module
 
-_NICE = 10
+_NICE_INCREMENT = 10
 
 Result = t.Dict[str, t.Any]
 
@@ -369,7 +369,7 @@ def argument_spec() -> ArgumentSpec:
     )
 
 
-def wanted_by(params: t.Mapping[str, t.Any], now: float) -> Wanted:
+def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     """Build the filter for changes from the module's options. Relative times such as ``2h`` count back from ``now``.
 
     :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
@@ -398,7 +398,7 @@ def wanted_by(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     )
 
 
-def programs(params: t.Mapping[str, t.Any]) -> Programs:
+def find_binaries(params: t.Mapping[str, t.Any]) -> Programs:
     """Return the etcd binaries with which the WAL is replayed.
 
     The option ``programs`` takes precedence, then the instance in ``config_dir``, and then ``PATH``.
@@ -415,7 +415,7 @@ def programs(params: t.Mapping[str, t.Any]) -> Programs:
     return Programs(directory)
 
 
-def known_cluster(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
 
     The option ``cluster_id`` takes precedence. Otherwise, the current and previous IDs come from the member's data
@@ -454,7 +454,7 @@ def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) 
     ]
 
 
-def all_kept(
+def iter_backup_sets(
     params: t.Mapping[str, t.Any], ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
 ) -> t.Iterator[Kept]:
     """Yield sets of snapshots and WAL archives from which the history may be read, starting with the local backups.
@@ -482,24 +482,24 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
     :raises SnapshotError: there is no WAL archive, or the archive cannot be read.
     """
-    wanted = wanted_by(params, time.time())
+    wanted = build_filter(params, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}
     require_responsive([params["path"]])
     if params["service"] and params["config_dir"]:
         Schedule(params["service"], params["config_dir"], run).flush_log()
-    backups, ids = params["path"], known_cluster(params)
+    backups, ids = params["path"], find_cluster_ids(params)
     if params["entries"] is not None:
         kept = kept_of(backups, params["cluster"], ids)
         all_ids = list(dict.fromkeys([*ids, *kept.ids]))
         log = {"cluster": params["cluster"], "ids": all_ids, **extent(kept, wanted.since, wanted.until)}
         return {**span, "log": log, "times": [seen_at(kept.chains, entry) for entry in params["entries"]]}
-    own, repository = programs(params), repository_of(params, ids)
+    own, repository = find_binaries(params), repository_of(params, ids)
     make_directory(backups)
     parts: list[Part] = []
     gaps = [(wanted.since, wanted.until)]
     with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
         try:
-            for kept in all_kept(params, ids, repository, directory, wanted.since):
+            for kept in iter_backup_sets(params, ids, repository, directory, wanted.since):
                 found = parts_of(kept.chains, kept.snapshots, wanted.since, wanted.until)
                 parts, gaps = min((parts, gaps), found, key=missing)
                 if not gaps:
@@ -522,7 +522,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
 def act(module: AnsibleModule) -> Result:
     """Lower the CPU priority of this process, read the history, and return the module's result."""
-    os.nice(_NICE)
+    os.nice(_NICE_INCREMENT)
     return history(module.params, module.run_command)
 
 

@@ -171,10 +171,10 @@ from ..module_utils._deployment.releases.image import DesiredImage, InstallResul
 from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
 from ..module_utils._module_support.background import OPTIONS, in_background
 
-_ANSWER = 10.0  # seconds to wait for a registry's response in check mode
+_REGISTRY_TIMEOUT_SECONDS = 10.0  # only used in check mode
 
 
-def result_of(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.Any]:
+def build_result(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.Any]:
     """Build the module's result, including its ``diff``, from the outcome of the pull."""
     after = outcome.after or ("to be pulled" if outcome.changed else "")
     sides = (f"{side}\n" if side else "" for side in (outcome.before, after))
@@ -192,10 +192,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Pull the image unless the engine has it, and return the result or the progress of the background job."""
     params = {**module.params, "version": module.params["version"] or ""}
     desired = desired_image(**{name: params[name] for name in ("name", "sources", "registries", "version", "timeout")})
-    engine, fetcher = Engine(params["engine"], module.run_command), UrlFetcher(_ANSWER)
+    engine, fetcher = Engine(params["engine"], module.run_command), UrlFetcher(_REGISTRY_TIMEOUT_SECONDS)
 
     def install() -> dict[str, t.Any]:
-        return result_of(desired, ensure(desired, engine, fetcher=fetcher, check_mode=module.check_mode))
+        return build_result(desired, ensure(desired, engine, fetcher=fetcher, check_mode=module.check_mode))
 
     return in_background(install, lambda: f"pulls the image {desired.name}", params)
 

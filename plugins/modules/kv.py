@@ -167,8 +167,8 @@ from ..module_utils._client.keys import connected
 from ..module_utils._core.errors import InvalidInput, Unavailable
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
-ATTEMPTS = 5
-AT_ONCE = 10_000  # the most keys that one request deletes, and that the result lists
+MAX_WRITE_ATTEMPTS = 5
+DELETE_BATCH_SIZE = 10_000  # the most keys that one request deletes, and that the result lists
 
 Result = t.Dict[str, t.Any]
 
@@ -185,13 +185,13 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
     key = params["key"].encode()
     new_value = _new_value(params)
     first: KeyValue | None = None
-    for attempt in range(ATTEMPTS):
+    for attempt in range(MAX_WRITE_ATTEMPTS):
         entry = on_any(clients, lambda client: client.get(key))
         if attempt == 0:
             first = entry
         desired = entry.value if entry is not None and _is_as_desired(params, entry.value) else new_value
         current = None if entry is None else entry.value
-        if current == desired or check_mode or _write(clients, key, desired, entry):
+        if current == desired or check_mode or _write_if_unchanged(clients, key, desired, entry):
             break
     else:
         raise Unavailable(
@@ -205,7 +205,7 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
         "diff": _diff(params, before, desired),
     }
     if params["show_values"]:
-        result.update(previous=_shown(params, before), value=_shown(params, desired))
+        result.update(previous=_format_value(params, before), value=_format_value(params, desired))
     return result
 
 
@@ -224,7 +224,9 @@ def _is_as_desired(params: t.Mapping[str, t.Any], stored: bytes) -> bool:
     return params["state"] == "present" and not params["base64"] and is_stored_as(stored, params["value"])
 
 
-def _write(clients: t.Sequence[Client], key: bytes, desired: bytes | None, present: KeyValue | None) -> bool:
+def _write_if_unchanged(
+    clients: t.Sequence[Client], key: bytes, desired: bytes | None, present: KeyValue | None
+) -> bool:
     """Write the key, or delete it if ``desired`` is ``None``, unless the key has changed since ``present`` was read.
 
     Returns whether the transaction was applied.
@@ -256,7 +258,7 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
     keys = KeyRange.of_prefix(prefix.encode())
     page = _first_keys(clients, keys)
     if page.count and not check_mode:
-        _delete(clients, keys, page)
+        _delete_in_batches(clients, keys, page)
     names = [entry.key.decode("utf-8", "replace") for entry in page.entries]
     more = page.count - len(names)
     return {
@@ -273,10 +275,10 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
 
 def _first_keys(clients: t.Sequence[Client], keys: KeyRange) -> KeyPage:
     """Read the first batch of key names in the range, together with the total number of keys in the range."""
-    return on_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=AT_ONCE))
+    return on_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=DELETE_BATCH_SIZE))
 
 
-def _delete(clients: t.Sequence[Client], keys: KeyRange, page: KeyPage) -> None:
+def _delete_in_batches(clients: t.Sequence[Client], keys: KeyRange, page: KeyPage) -> None:
     """Delete a key range in batches, because each delete request blocks all other writes to the cluster.
 
     ``page`` is the first batch of keys in the range.
@@ -293,7 +295,7 @@ def _delete_at_once(clients: t.Sequence[Client], keys: KeyRange) -> None:
     on_any(clients, lambda client: client.delete_range(keys))
 
 
-def _shown(params: t.Mapping[str, t.Any], value: bytes | None) -> str | None:
+def _format_value(params: t.Mapping[str, t.Any], value: bytes | None) -> str | None:
     """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8."""
     if value is None:
         return None
@@ -307,7 +309,7 @@ def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | No
         if value is None:
             return {}
         if params["show_values"]:
-            return {params["key"]: _shown(params, value)}
+            return {params["key"]: _format_value(params, value)}
         return {params["key"]: f"{len(value)} bytes{note}"}
 
     # The diff contains no digest either, because a digest would allow guessing the value.

@@ -119,7 +119,7 @@ from ..module_utils._core.errors import ClientError, Refused, Rejected, Unavaila
 from ..module_utils._machine.waiting import Waiting
 from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
 
-PAUSE = 0.1
+POLL_INTERVAL_SECONDS = 0.1
 
 
 def transfer_leadership(
@@ -144,22 +144,22 @@ def transfer_leadership(
             if target is None or dry:
                 return previous, target or leader
             cluster.client(leader.endpoint).move_leader(
-                target.id, timeout=max(waiting.seconds_left(time.monotonic()), PAUSE)
+                target.id, timeout=max(waiting.seconds_left(time.monotonic()), POLL_INTERVAL_SECONDS)
             )
             problem = Refused(f"{previous.label} is still the leader after a transfer.")
             if not transferred:  # always observe the new leader once, even after the timeout
                 transferred = True
-                time.sleep(PAUSE)
+                time.sleep(POLL_INTERVAL_SECONDS)
                 continue
         except (Rejected, Unavailable, Unreachable, Refused) as error:
             # Retry: an election may produce another leader, and an unhealthy member may recover.
             problem = error
         if dry or waiting.is_over(time.monotonic()):
             raise problem
-        time.sleep(PAUSE)
+        time.sleep(POLL_INTERVAL_SECONDS)
 
 
-def _names(row: MemberHealth) -> dict[str, str]:
+def _name_and_id(row: MemberHealth) -> dict[str, str]:
     """Return the member's name and ID as a dict for the module's result."""
     return {"name": row.name, "id": row.id}
 
@@ -179,9 +179,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         )
     return {
         "changed": previous.id != leader.id,
-        "leader": _names(leader),
-        "previous": _names(previous),
-        "former": _names(previous),
+        "leader": _name_and_id(leader),
+        "previous": _name_and_id(previous),
+        "former": _name_and_id(previous),
         "diff": {"before": {"leader": previous.label}, "after": {"leader": leader.label}},
     }
 

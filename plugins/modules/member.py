@@ -215,12 +215,12 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, connection_spec(), required_one_of=[["peer_urls", "id"]])
 
 
-def _fields(member: Member) -> dict[str, t.Any]:
+def _member_fields(member: Member) -> dict[str, t.Any]:
     """Return the member's fields, including ``started``, as a dict for the module's result."""
     return {**encode(member), "started": member.started}
 
 
-def _listing(members: t.Sequence[Member]) -> dict[str, t.Any]:
+def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
     """Return the member list, sorted by name and ID, as one side of the diff."""
     entries = (
         {"id": member.id, "name": member.name, "peer_urls": list(member.peer_urls), "is_learner": member.is_learner}
@@ -251,11 +251,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         note_change(params["config_dir"], f"remove member {', '.join(removed)}", time.time(), params["run"])
     return {
         "changed": outcome.changed,
-        "members": [_fields(listed) for listed in outcome.after],
+        "members": [_member_fields(listed) for listed in outcome.after],
         "initial_cluster": joined_cluster(outcome.after, "" if member is None else member.id, params["name"] or ""),
         "waited": round(outcome.waited, 3),
-        **({} if member is None else {"member": _fields(member)}),
-        "diff": {"before": _listing(outcome.before), "after": _listing(outcome.after)},
+        **({} if member is None else {"member": _member_fields(member)}),
+        "diff": {"before": _diff_side(outcome.before), "after": _diff_side(outcome.after)},
         "warnings": outcome.warnings,
     }
 

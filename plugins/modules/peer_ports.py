@@ -103,7 +103,7 @@ from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, 
 from ..module_utils._rollout.relay import PEER_PORT, blocked
 
 
-def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
+def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
     """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
 
     :raises Refused: a port is blocked.
@@ -133,7 +133,7 @@ def verify(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result."""
     params = module.params
-    verify(params["host"], params["peers"], params["timeout"])
+    verify_ports(params["host"], params["peers"], params["timeout"])
     if not params["log_dir"]:
         return {}
     before = processor_times(os.getpid())

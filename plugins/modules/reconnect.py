@@ -128,7 +128,7 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, instance_spec(), connection_spec())
 
 
-def reconnected(module: AnsibleModule) -> list[str]:
+def reconnect_members(module: AnsibleModule) -> list[str]:
     """Stop the server, update the peer URLs in the member list through a temporary server, and return the actions.
 
     Does nothing and returns an empty list if the member is healthy, because the cluster has then regained its quorum.
@@ -152,8 +152,8 @@ def reconnected(module: AnsibleModule) -> list[str]:
         clients = [stack.enter_context(contextlib.closing(connect(url))) for url in params["endpoints"]]
         return actions + reconnect(
             programs_of_release(params["release"], params["config_dir"], module.run_command),
-            _on_host(instance, params),
-            _owner(params),
+            _host_environment(instance, params),
+            _owner_ids(params),
             {member_id: tuple(urls) for member_id, urls in params["peer_urls"].items()},
             clients,
             params["start_timeout"],
@@ -173,14 +173,14 @@ def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
             return False
 
 
-def _on_host(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
+def _host_environment(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return the server's environment, with paths in a container translated to paths on the host."""
     path_on_host = paths_of(instance, params["unit"])
     values = {name: str(value) for name, value in params["environment"].items()}
     return {name: path_on_host(value) if value.startswith("/") else value for name, value in values.items()}
 
 
-def _owner(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
+def _owner_ids(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
     """Return the UID and GID for the temporary server, or ``None`` for a Procfile or if the module is not root."""
     owner = owner_of(params)
     return None if params["deployment"] == "procfile" or owner.unprivileged else owner.ids()
@@ -190,7 +190,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Reconnect the members while holding the instance's lock, and return the module's result."""
     check_waits(module.params, "start_timeout")
     with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
-        actions = reconnected(module)
+        actions = reconnect_members(module)
     return {"changed": bool(actions), "actions": actions}
 
 

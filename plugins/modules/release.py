@@ -243,16 +243,16 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own)
 
 
-def _side(release: Release | None) -> dict[str, t.Any]:
+def _diff_side(release: Release | None) -> dict[str, t.Any]:
     """Return the version and the file names of a release, as one side of the diff. Both are empty for ``None``."""
     if release is None:
         return {"version": "", "files": []}
     return {"version": release.version, "files": sorted(release.files)}
 
 
-def _result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
+def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
     """Build the module's result, including its ``diff``, from the outcome of the installation."""
-    names, before = programs(desired.version), _side(outcome.before)
+    names, before = programs(desired.version), _diff_side(outcome.before)
     after = {"version": str(desired.version), "files": sorted(names)} if outcome.changed else before
     return {
         "changed": outcome.changed,
@@ -267,7 +267,7 @@ def _result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]
     }
 
 
-def _failures(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
+def _source_warnings(desired: DesiredRelease, outcome: InstallResult) -> list[str]:
     """Return a warning for each source that failed. A cache miss does not cause a warning."""
     cache = desired.cache
     return [
@@ -301,7 +301,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             check_mode=module.check_mode,
             service_user=params["owner"],
         )
-        return {**_result(desired, outcome), "warnings": [*outcome.warnings, *_failures(desired, outcome)]}
+        return {**_build_result(desired, outcome), "warnings": [*outcome.warnings, *_source_warnings(desired, outcome)]}
 
     return in_background(install, lambda: how_far(desired), params)
 

@@ -268,13 +268,13 @@ from ..module_utils._module_support.argspec import (
 )
 from ..module_utils._rollout.relay import reachable
 
-FILE = "restore.db"
-_IDS = ".ids"
-_OTHERS_STOP = 10.0  # after this time, the server stops even if the others still run
-_VERIFY = 60.0
-_PAUSE = 0.1
-_OUTDATED = 60.0
-_LOOK = 20.0  # how long a repository may be unresponsive before a bootstrap
+SNAPSHOT_FILE_NAME = "restore.db"
+_IDS_SUFFIX = ".ids"
+_PEER_STOP_TIMEOUT_SECONDS = 10.0  # after this time, the server stops even if the others still run
+_VERIFY_TIMEOUT_SECONDS = 60.0
+_POLL_INTERVAL_SECONDS = 0.1
+_MAX_ARCHIVE_AGE_SECONDS = 60.0
+_LIST_TIMEOUT_SECONDS = 20.0  # how long a repository may be unresponsive before a bootstrap
 
 Result = t.Dict[str, t.Any]
 
@@ -311,7 +311,7 @@ def argument_spec() -> ArgumentSpec:
     return ArgumentSpec(own, instance_spec(), connection_spec())
 
 
-def looked_up(module: AnsibleModule) -> Result:
+def list_backups(module: AnsibleModule) -> Result:
     """Search the restic repository for backups of a lost cluster that the new cluster may be replacing.
 
     Implements ``state=listed``, which runs before a bootstrap. The result's ``progress`` describes the backups, or the
@@ -319,7 +319,7 @@ def looked_up(module: AnsibleModule) -> Result:
     """
     params = module.params
     problem, found = "", []
-    repository = _repository(params, silence=_LOOK, patience=0.0)
+    repository = _repository(params, silence=_LIST_TIMEOUT_SECONDS, patience=0.0)
     try:
         repository.identify()
         found = repository.like()
@@ -353,7 +353,7 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
     )
 
 
-def provided(module: AnsibleModule) -> Result:
+def provide_snapshot(module: AnsibleModule) -> Result:
     """Obtain the snapshot to restore from the option ``source``, and return the module's result.
 
     Implements ``state=provided``. The snapshot is copied to ``copy_to`` if that is set. With ``keep``, a snapshot that
@@ -361,9 +361,9 @@ def provided(module: AnsibleModule) -> Result:
     """
     params = module.params
     if params["source"] == "file":
-        return _handed_over(params["snapshot"], params["copy_to"])
+        return _copy_for_fetch(params["snapshot"], params["copy_to"])
     kept = restore.kept_snapshot(params["data_dir"])
-    _remove(kept)  # a killed run may have left this file behind
+    _remove_kept_snapshot(kept)  # a killed run may have left this file behind
     if params["source"] == "data" and params["backups"] == datadir.beside(params["data_dir"]):
         if module.check_mode:
             module.warn("The test restore ends here, because the data belongs to an interrupted restore.")
@@ -371,23 +371,24 @@ def provided(module: AnsibleModule) -> Result:
         restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
         params["backups"] = None
     with restore.workplace(params["data_dir"]) as directory:
-        file, shown = os.path.join(directory, FILE), os.path.join(datadir.beside(params["data_dir"]), FILE)
-        programs = _programs(module)
+        file = os.path.join(directory, SNAPSHOT_FILE_NAME)
+        shown = os.path.join(datadir.beside(params["data_dir"]), SNAPSHOT_FILE_NAME)
+        programs = _release_binaries(module)
         if programs is None:
             module.warn("The test restore ends here, because this host lacks binaries that a real restore installs.")
             return {"changed": False, "actions": []}
-        result = _made(module, programs, file)
+        result = _build_snapshot(module, programs, file)
         if params["copy_to"]:
-            result["copied"] = _handed_over(file, params["copy_to"])["copied"]
+            result["copied"] = _copy_for_fetch(file, params["copy_to"])["copied"]
         if params["keep"]:
             os.chmod(file, 0o600)  # until now, the private directory has protected the file
-            for suffix in filter(lambda suffix: os.path.exists(file + suffix), ("", _IDS)):
+            for suffix in filter(lambda suffix: os.path.exists(file + suffix), ("", _IDS_SUFFIX)):
                 os.replace(file + suffix, kept + suffix)
             result["kept"] = kept
         return {"changed": False, "actions": [f"read {shown}"], **result}
 
 
-def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
+def _build_snapshot(module: AnsibleModule, programs: Programs, file: str) -> Result:
     """Build the snapshot in ``file`` from the member's data, the restic repository or the local WAL archive.
 
     Returns the fields ``snapshot`` and ``progress`` of the module's result, as far as they apply to the source.
@@ -408,7 +409,7 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         others = repository.verified_others()
         snapshot = stored_moment(programs, repository, cluster, file, moment)
         owner = Kept((), (snapshot,)).identity
-        with open(f"{file}{_IDS}", "w", encoding="utf-8") as stream:
+        with open(f"{file}{_IDS_SUFFIX}", "w", encoding="utf-8") as stream:
             json.dump(snapshot.ids if identity.is_same(owner) else (), stream)
         text = f"cluster {cluster}: the snapshot belongs to {owner.label}"
         text += later_backup_text(snapshot, repository.compared) if moment is None else ""
@@ -423,7 +424,7 @@ def _made(module: AnsibleModule, programs: Programs, file: str) -> Result:
         cluster,
         file,
         moment,
-        lambda: Cluster(_connected(programs, params)),
+        lambda: Cluster(_with_connection(programs, params)),
         identity.ids,
     )
     if params["complete"]:
@@ -475,7 +476,7 @@ def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
     return OwnBackups(_identity(params), params["cluster"], params["restic"], option=option, **limits)
 
 
-def _programs(module: AnsibleModule) -> Programs | None:
+def _release_binaries(module: AnsibleModule) -> Programs | None:
     """Return the binaries of the release to restore with.
 
     Returns ``None`` in check mode if etcd, or restic when it is needed, is not installed yet.
@@ -506,7 +507,7 @@ def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
     return find_owner(params["data_dir"])
 
 
-def _read_former_ids(path: str) -> list[str]:
+def _read_previous_ids(path: str) -> list[str]:
     """Read the previous cluster IDs that are stored next to a snapshot. Return an empty list without that file."""
     if not os.path.lexists(path):
         return []
@@ -519,7 +520,7 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
     :raises Refused: a timeline that has ended goes further, for example because the member's data was reset to an older
         copy.
     """
-    if furthest.time < now - _OUTDATED <= archived_until:
+    if furthest.time < now - _MAX_ARCHIVE_AGE_SECONDS <= archived_until:
         raise Refused(
             f"The cluster had revision {furthest.revision:,} at {moment_text(furthest.time)}, and has since continued "
             "from an older state. Neither state has all writes.",
@@ -533,7 +534,7 @@ def verify_age(reached: float, now: float, service: str) -> None:
 
     :raises Refused: the archive ends earlier, so restoring it would lose writes.
     """
-    if reached < now - _OUTDATED:
+    if reached < now - _MAX_ARCHIVE_AGE_SECONDS:
         raise Refused(
             f"The WAL archive on this host ends at {moment_text(reached)}, so a restore would lose all later writes.",
             remedy=f"Check `journalctl --unit={service}-backup-log` on this host. To restore anyway, add "
@@ -541,30 +542,30 @@ def verify_age(reached: float, now: float, service: str) -> None:
         )
 
 
-def _connected(programs: Programs, params: t.Mapping[str, t.Any]) -> Programs:
+def _with_connection(programs: Programs, params: t.Mapping[str, t.Any]) -> Programs:
     """Return the same binaries, with the etcdctl settings and the login for the member on this host."""
     login = {"ETCDCTL_USER": params["user"], "ETCDCTL_PASSWORD": params["password"]} if params["user"] else {}
     return Programs(programs.directory, {**programs_of(params["config_dir"]).connection, **login})
 
 
-def _handed_over(source: str, directory: str) -> Result:
+def _copy_for_fetch(source: str, directory: str) -> Result:
     """Copy a snapshot into the connecting user's ``directory``, and return the module's result.
 
     The file with the cluster IDs of the snapshot is copied too, if it exists.
     """
     (name,) = restore.hand_over([source], directory)
-    os.rename(os.path.join(directory, name), os.path.join(directory, FILE))
-    ids = restore.hand_over([f"{source}{_IDS}"], directory) if os.path.exists(f"{source}{_IDS}") else []
-    return {"changed": False, "copied": [FILE, *ids], "actions": [f"read {source}"]}
+    os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
+    ids = restore.hand_over([f"{source}{_IDS_SUFFIX}"], directory) if os.path.exists(f"{source}{_IDS_SUFFIX}") else []
+    return {"changed": False, "copied": [SNAPSHOT_FILE_NAME, *ids], "actions": [f"read {source}"]}
 
 
-def _remove(kept: str) -> None:
+def _remove_kept_snapshot(kept: str) -> None:
     """Remove a kept snapshot and the file with its cluster IDs, if they exist."""
-    for path in (kept, f"{kept}{_IDS}"):
+    for path in (kept, f"{kept}{_IDS_SUFFIX}"):
         remove_file(path)
 
 
-def prepared(module: AnsibleModule) -> Result:
+def prepare_data(module: AnsibleModule) -> Result:
     """Restore the snapshot into a staging directory next to the data directory, and return the module's result.
 
     Implements ``state=prepared``. With the option ``size``, only check the free space. In check mode, the staging
@@ -574,15 +575,15 @@ def prepared(module: AnsibleModule) -> Result:
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
     kept = restore.kept_snapshot(data_dir)
     if not params["keep"]:
-        _remove(kept)  # a killed run may have left this file behind
-    ids_file = f"{kept}{_IDS}" if params["keep"] else params["former_ids_file"] or ""
-    former_ids = (*params["former_ids"], *_read_former_ids(ids_file))
+        _remove_kept_snapshot(kept)  # a killed run may have left this file behind
+    ids_file = f"{kept}{_IDS_SUFFIX}" if params["keep"] else params["former_ids_file"] or ""
+    former_ids = (*params["former_ids"], *_read_previous_ids(ids_file))
     owner = owner_of(params)
     if module.check_mode and owner.missing():
         owner = Owner.current()
     elif owner.missing():
         owner.create(module.run_command, home=data_dir)
-    programs = _programs(module)
+    programs = _release_binaries(module)
     result: Result = {"changed": True, "actions": [f"prepare the new data of {params['name']}"]}
     if params["size"] is not None:
         restore.verify_space(data_dir, params["size"])
@@ -603,13 +604,13 @@ def prepared(module: AnsibleModule) -> Result:
         restore.discard(data_dir, wal_dir)
         raise
     finally:
-        _remove(kept)
+        _remove_kept_snapshot(kept)
     if module.check_mode:
         restore.discard(data_dir, wal_dir)
     return result if content is None else {**result, "revision": content.revision}
 
 
-def placed(module: AnsibleModule) -> Result:
+def place_data(module: AnsibleModule) -> Result:
     """Stop the server, move its data aside, move the staged data into place, and return the module's result.
 
     Implements ``state=placed``. First waits for a limited time until the members in ``stop_after`` have stopped.
@@ -617,16 +618,16 @@ def placed(module: AnsibleModule) -> Result:
     params = module.params
     if module.check_mode:
         return {"changed": True, "actions": [f"restore {params['data_dir']}"]}
-    waiting = Waiting("the stop of the other members", time.monotonic(), _OTHERS_STOP)
+    waiting = Waiting("the stop of the other members", time.monotonic(), _PEER_STOP_TIMEOUT_SECONDS)
     while reachable(params["stop_after"], 1.0) and not waiting.is_over(time.monotonic()):
-        time.sleep(_PAUSE)
+        time.sleep(_POLL_INTERVAL_SECONDS)
     done = stop(service_of(instance_of(params), module.run_command), check_mode=False)
     done += restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
     restore.place_beginning(params["config_dir"], params["data_dir"])
     return {"changed": True, "actions": done}
 
 
-def verified(module: AnsibleModule) -> Result:
+def verify_restored_cluster(module: AnsibleModule) -> Result:
     """Check that the restored cluster accepts writes and that its members have the same data. Return the result.
 
     Implements ``state=verified``.
@@ -638,7 +639,7 @@ def verified(module: AnsibleModule) -> Result:
     params = module.params
     with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
         try:
-            return {"changed": False, "actions": restore.verify_cluster(clients, time, _VERIFY)}
+            return {"changed": False, "actions": restore.verify_cluster(clients, time, _VERIFY_TIMEOUT_SECONDS)}
         except (PermissionDenied, Unauthenticated) as error:
             raise Refused(
                 f"The data is restored, including the users and passwords from the backup: {error.message}",
@@ -647,7 +648,7 @@ def verified(module: AnsibleModule) -> Result:
             ) from error
 
 
-def locked(module: AnsibleModule) -> t.ContextManager[None]:
+def lock_instance(module: AnsibleModule) -> t.ContextManager[None]:
     """Return a context manager that holds the lock of the instance.
 
     The module of a killed run continues on this host and uses the same directories, so a new run has to wait for it.
@@ -656,18 +657,18 @@ def locked(module: AnsibleModule) -> t.ContextManager[None]:
 
 
 STATES: dict[str, t.Callable[[AnsibleModule], Result]] = {
-    "provided": provided,
-    "prepared": prepared,
-    "placed": placed,
-    "verified": verified,
+    "provided": provide_snapshot,
+    "prepared": prepare_data,
+    "placed": place_data,
+    "verified": verify_restored_cluster,
 }
 
 
 def act(module: AnsibleModule) -> Result:
     """Run the restore step that ``state`` selects, and return the module's result."""
     if module.params["state"] == "listed":
-        return looked_up(module)
-    with locked(module):
+        return list_backups(module)
+    with lock_instance(module):
         return STATES[module.params["state"]](module)
 
 

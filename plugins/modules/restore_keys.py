@@ -219,7 +219,7 @@ def argument_spec() -> ArgumentSpec:
 
 
 @contextlib.contextmanager
-def snapshot_for(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
+def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
     """Yield the path of the snapshot from which the keys are read.
 
     With the option ``moment``, the snapshot is a temporary file that is built from the WAL archive. With ``discard``,
@@ -248,14 +248,14 @@ def snapshot_for(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[s
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> Restored:
     """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed."""
     prefixes = distinct(params["prefixes"])
-    with snapshot_for(params, run) as snapshot, database_in(snapshot) as database, connected(
+    with source_snapshot(params, run) as snapshot, database_in(snapshot) as database, connected(
         params["endpoints"], connection_of(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])
         return restorer.run(prefixes, check_mode=check_mode)
 
 
-def diff(restored: Restored) -> dict[str, str]:
+def build_diff(restored: Restored) -> dict[str, str]:
     """Build a diff of the first changed key names. The diff contains no values, because values may be secrets."""
     before = {
         **dict.fromkeys(restored.deleted.names, ""),
@@ -276,7 +276,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Restore the keys, and return the module's result with a summary in ``msg``."""
     restored = restore(module.params, module.run_command, check_mode=module.check_mode)
     text = text_of(restored, check_mode=module.check_mode)
-    return {"changed": restored.changed, "msg": text, "diff": diff(restored), **dataclasses.asdict(restored)}
+    return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}
 
 
 def main() -> None:

@@ -531,23 +531,23 @@ def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     )
 
 
-def context_of(module: AnsibleModule) -> Context:
+def _module_context(module: AnsibleModule) -> Context:
     """Build the update context, which gives access to the instance's service, files and cluster."""
     return build_context(module.params, module.run_command, connection_of(module.params), check_mode=module.check_mode)
 
 
-def result_of(update_result: UpdateResult) -> dict[str, t.Any]:
+def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
     """Build the module's result, including its ``diff``, from the result of the update."""
     shared = ("changed", "actions", "member_id", "pid", "waiting", "progress", "downtime", "notes", "warnings")
     before, after = update_result.before, update_result.after
     return {
         **{name: getattr(update_result, name) for name in shared},
         "changes": [dataclasses.asdict(change) for change in update_result.changes],
-        "diff": [difference(key, _text(before[key]), _text(after[key])) for key in before],
+        "diff": [difference(key, _diff_text(before[key]), _diff_text(after[key])) for key in before],
     }
 
 
-def _text(value: t.Any) -> str:
+def _diff_text(value: t.Any) -> str:
     """Format a value as lines for the diff. A dict becomes sorted ``KEY=VALUE`` lines, and ``None`` an empty string."""
     if isinstance(value, dict):
         return "".join(f"{key}={value[key]}\n" for key in sorted(value))
@@ -556,7 +556,7 @@ def _text(value: t.Any) -> str:
 
 def update(module: AnsibleModule) -> UpdateResult:
     """Correct unsafe paths and bring the server to the requested state, while holding the instance's lock."""
-    context = context_of(module)
+    context = _module_context(module)
 
     def correct_and_update() -> UpdateResult:
         corrections = _correct_paths(module, context)
@@ -672,7 +672,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
 
 def _copies_data(module: AnsibleModule) -> bool:
     """Return whether the server's data has to be copied to another file system."""
-    context, request = context_of(module), request_of(module.params)
+    context, request = _module_context(module), request_of(module.params)
     written = context.files.parse(context.files.environment() or "") or None
     process = None if written else context.observe(context.service.observed().main_pid)
     present = places_of_data(instance_of(module.params), context.service, written, process)
@@ -686,7 +686,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(params, "gate_timeout", "start_timeout")
 
     def work() -> dict[str, t.Any]:
-        return result_of(update(module))
+        return build_result(update(module))
 
     def progress() -> str:
         copied = how_far(os.path.join(params["config_dir"], PREVIOUS))

@@ -234,7 +234,7 @@ from ..module_utils._core.errors import InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
 
 
-def of_moment(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:
+def build_point_in_time_snapshot(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:
     """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it."""
     name = f"{plain_name(cluster)}-{stamp_of(moment)}-moment.db"
     service_user = service_user_of(programs.owner)
@@ -263,7 +263,7 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
             replay_of(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))
         return {"changed": True, "removed": []}
     if params["moment"]:
-        snapshot = of_moment(programs, params["path"], params["cluster"], float(params["moment"]))
+        snapshot = build_point_in_time_snapshot(programs, params["path"], params["cluster"], float(params["moment"]))
         removed = prune(params["path"], snapshot, keep, time.time()) if keep else []
     else:
         snapshot, removed = take_and_prune(programs, params["path"], params["cluster"], keep, prove=params["prove"])

@@ -84,7 +84,7 @@ from ..module_utils._core.errors import DataError, InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
-def listed(path: str, cluster: str) -> list[dict[str, t.Any]]:
+def list_snapshots(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the metadata of the snapshots in the directory ``path``, or of the single snapshot file ``path``.
 
     In a directory, a non-empty ``cluster`` selects the snapshots of that cluster. For a single file without metadata,
@@ -106,7 +106,7 @@ def listed(path: str, cluster: str) -> list[dict[str, t.Any]]:
     ]
 
 
-def restorable_moments(path: str, cluster: str) -> list[dict[str, t.Any]]:
+def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """Return the time ranges that point-in-time recovery can restore, for each cluster with this name.
 
     The list is empty if ``cluster`` is empty or ``path`` is not a directory.
@@ -124,8 +124,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     :raises DataError: a snapshot is damaged.
     """
     path, cluster = module.params["path"], module.params["cluster"]
-    listed_snapshots = listed(path, cluster)
-    result = {"snapshots": listed_snapshots, "moments": restorable_moments(path, cluster)}
+    listed_snapshots = list_snapshots(path, cluster)
+    result = {"snapshots": listed_snapshots, "moments": restorable_ranges(path, cluster)}
     if not module.params["verify"]:
         return result
     damaged = [snapshot["path"] for snapshot in listed_snapshots if not is_whole(snapshot["path"])]

@@ -319,10 +319,10 @@ from ..module_utils._discovery.dns.srv import AdvertisedHost, ResolvedRecord, Ve
 from ..module_utils._machine.waiting import look_until
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
 
-PAUSE = 0.5
+POLL_INTERVAL_SECONDS = 0.5
 
 
-def expected_of(params: t.Mapping[str, t.Any]) -> list[Expected]:
+def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
     """Convert the option ``expected`` to a list of expected members."""
     return [
         fill(
@@ -335,7 +335,7 @@ def expected_of(params: t.Mapping[str, t.Any]) -> list[Expected]:
     ]
 
 
-def own_of(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> AdvertisedHost | None:
+def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> AdvertisedHost | None:
     """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
 
     If the URL's host is the target of a record, that target's addresses are used, because a container may resolve the
@@ -354,7 +354,7 @@ def own_of(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> Advertise
     return AdvertisedHost(url, resolved or system_addresses([host], params["timeout"])[host].addresses)
 
 
-def result_of(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
+def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
     """Build the module's result from the observed records and the verdict on them."""
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
@@ -384,7 +384,7 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
 
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
-    result = look_until(observe_once, lambda seen: seen["ok"], wait_timeout, PAUSE)
+    result = look_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
     if not result["ok"]:
         raise QuorumError(
             f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
@@ -403,7 +403,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         if ip_of(address.partition("%")[0]) is None:
             raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
     use_dnspython()
-    expected = expected_of(params)
+    expected = expected_members(params)
     system = params["resolvers"] is None if params["system"] is None else params["system"]
 
     def observe_once() -> dict[str, t.Any]:
@@ -416,7 +416,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             system=system_addresses if system else None,
             in_order=params["resolvers"] is None,
         )
-        return result_of(observed, Verdict(observed, expected, own_of(params, observed)))
+        return build_result(observed, Verdict(observed, expected, resolve_own_url(params, observed)))
 
     return gather(observe_once, params["wait_timeout"]) if params["wait"] else observe_once()
 

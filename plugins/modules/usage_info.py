@@ -168,7 +168,7 @@ from ..module_utils._core.text import key_text
 from ..module_utils._data_directory.revisions import by_key, revisions
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
 
-_OF_SNAPSHOTS = ("revisions", "history")
+_SNAPSHOT_ONLY_FIELDS = ("revisions", "history")
 
 Result = t.Dict[str, t.Any]
 
@@ -186,7 +186,7 @@ def usage_of_snapshot(path: str) -> Result:
         summary = Summary(of_revisions(by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))
         size, free = database.size, database.free()
-    return _result(summary, leases, size, free, without=())
+    return _build_result(summary, leases, size, free, without=())
 
 
 def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
@@ -194,15 +194,15 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
 
     :raises ClientError: no server can return its keys.
     """
-    client = _least_busy(clients)
+    client = _choose_client(clients)
     status = client.status()
     read = at_one_revision([client], serializable=True)
     summary = Summary(of_cluster(walk(read, KeyRange.of_prefix(b""))))
     free = status.db_size - status.db_size_in_use
-    return _result(summary, client.leases(), status.db_size, free, without=_OF_SNAPSHOTS)
+    return _build_result(summary, client.leases(), status.db_size, free, without=_SNAPSHOT_ONLY_FIELDS)
 
 
-def _least_busy(clients: t.Sequence[Client]) -> Client:
+def _choose_client(clients: t.Sequence[Client]) -> Client:
     """Return the client of a healthy follower, or of the leader if no follower is healthy. Learners are never used.
 
     :raises Unavailable: no voter is healthy.
@@ -217,7 +217,7 @@ def _least_busy(clients: t.Sequence[Client]) -> Client:
     return min(healthy, key=lambda pair: pair[0])[1]
 
 
-def _result(summary: Summary, leases: int, size: int, free: int, *, without: t.Collection[str]) -> Result:
+def _build_result(summary: Summary, leases: int, size: int, free: int, *, without: t.Collection[str]) -> Result:
     """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``."""
 
     def shown(usage: Usage) -> Result:

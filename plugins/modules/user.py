@@ -131,7 +131,7 @@ from ..module_utils._core.errors import InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, login_spec, run_module
 
 
-def login_of(params: t.Mapping[str, t.Any]) -> Connection:
+def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
     """Return the connection settings with the module's login.
 
     If the module changes the password of the user that it logs in as, the new password is also tried, because an
@@ -176,7 +176,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, converge the user, and return the module's result."""
-    with accounts_of(module.params, login_of(module.params), dry=module.check_mode) as accounts:
+    with accounts_of(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 
 

@@ -69,13 +69,13 @@ def test_a_wait_that_ends_in_time(cluster: FakeCluster, monkeypatch: pytest.Monk
     cluster.members["n3"].up = False
 
     def start() -> None:
-        cluster.members["n3"].up = clock.now == 3 * cluster_info.PAUSE
+        cluster.members["n3"].up = clock.now == 3 * cluster_info.POLL_INTERVAL_SECONDS
 
     clock = FakeTime(start)
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     assert cluster_info.gather(cluster_client.observe, "complete", 60)["complete"]
-    assert clock.now == 3 * cluster_info.PAUSE
+    assert clock.now == 3 * cluster_info.POLL_INTERVAL_SECONDS
 
 
 @pytest.mark.parametrize(

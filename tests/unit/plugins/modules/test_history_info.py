@@ -17,7 +17,7 @@ def test_what_has_no_meaning() -> None:
     def wanted(**options: t.Any) -> None:
         spec = history_info.argument_spec()["argument_spec"]
         defaults = {name: option.get("default") for name, option in spec.items()}
-        history_info.wanted_by({**defaults, **options}, 1_000_000.0)
+        history_info.build_filter({**defaults, **options}, 1_000_000.0)
 
     for since in ("yesterday", "5", "2026-02-30 14:05"):
         tried(
@@ -47,6 +47,6 @@ def test_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
     tried(
         "modules/history_info.py",
         "Set programs to the directory that contains the etcd binary.",
-        lambda: history_info.programs({"config_dir": None, "programs": None}),
-        lambda: history_info.programs({"config_dir": None, "programs": str(tmp_path)}),
+        lambda: history_info.find_binaries({"config_dir": None, "programs": None}),
+        lambda: history_info.find_binaries({"config_dir": None, "programs": str(tmp_path)}),
     )

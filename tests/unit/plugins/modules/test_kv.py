@@ -200,7 +200,7 @@ def test_a_prefix(cluster: FakeCluster, call: Call) -> None:
 def test_many_keys_are_deleted_in_steps(
     cluster: FakeCluster, call: Call, monkeypatch: pytest.MonkeyPatch, number: int
 ) -> None:
-    monkeypatch.setattr(kv, "AT_ONCE", 3)
+    monkeypatch.setattr(kv, "DELETE_BATCH_SIZE", 3)
     client = cluster.client("n1")
     for key in (b"a", b"c", *(b"b/%d" % index for index in range(number))):
         client.put(key, b"v")

@@ -45,7 +45,7 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
 
     def verified(password: str) -> t.Any:
         params = {"endpoints": ["n1"], "transport": "auto", "password": password}
-        return restore.verified(t.cast("t.Any", types.SimpleNamespace(check_mode=False, params=params)))
+        return restore.verify_restored_cluster(t.cast("t.Any", types.SimpleNamespace(check_mode=False, params=params)))
 
     tried(
         "modules/restore.py",
@@ -72,7 +72,7 @@ def test_runs_on_a_host_wait_for_each_other(tmp_path: Path, monkeypatch: pytest.
     module: t.Any = types.SimpleNamespace(check_mode=check_mode, params={"config_dir": str(tmp_path)})
 
     def enter() -> bool:
-        with restore.locked(module):
+        with restore.lock_instance(module):
             return True
 
     monkeypatch.setattr(time, "monotonic", itertools.count(0, 600).__next__)
@@ -97,11 +97,11 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
         Path(file).touch()
 
     monkeypatch.setattr(_restore, "snapshot_of_data", snapshot_of_data)
-    monkeypatch.setattr(restore, "_programs", lambda _module: Programs("/nowhere"))
+    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Programs("/nowhere"))
     given = {"source": "data", "data_dir": str(data), "backups": str(prepared), "keep": True}
     params = {**dict.fromkeys(restore.argument_spec()["argument_spec"]), "identity": {}, **given}
     module: t.Any = types.SimpleNamespace(check_mode=check_mode, params=params, warn=str)
-    assert ("kept" in restore.provided(module)) != check_mode
+    assert ("kept" in restore.provide_snapshot(module)) != check_mode
     assert (prepared if check_mode else data).joinpath("member").is_dir()
 
 
@@ -109,14 +109,14 @@ def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pyt
     """Without them, etcdutl would take the text None."""
     (tmp_path / "db").touch()
     monkeypatch.setattr(restore, "owner_of", lambda _params: mock.Mock(**{"missing.return_value": False}))
-    monkeypatch.setattr(restore, "_programs", lambda _module: Programs("/nowhere"))
+    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Programs("/nowhere"))
     monkeypatch.setattr(_restore, "prepare", lambda *_arguments, **_options: None)
     spec = restore.argument_spec()["argument_spec"]
     given = {"name": "n1", "data_dir": str(tmp_path / "etcd"), "snapshot": str(tmp_path / "db")}
 
     def prepared(**options: str) -> dict[str, t.Any]:
         params = {**{name: option.get("default") for name, option in spec.items()}, **given, **options}
-        return restore.prepared(t.cast("t.Any", types.SimpleNamespace(check_mode=True, params=params)))
+        return restore.prepare_data(t.cast("t.Any", types.SimpleNamespace(check_mode=True, params=params)))
 
     tried(
         "modules/restore.py",
@@ -223,7 +223,7 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
     left = tmp_path / "etcd.aside-restored.db.ids"
     left.touch()
     module: t.Any = types.SimpleNamespace(params=params, check_mode=False, run_command=lambda *_words: (0, "", ""))
-    result = restore.provided(module)
+    result = restore.provide_snapshot(module)
     assert result["snapshot"]["revision"] == 7
     assert os.listdir(tmp_path) == [os.path.basename(result["kept"])], "what a killed run has left is removed"
     assert os.stat(result["kept"]).st_mode & 0o777 == 0o600
@@ -271,7 +271,9 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
         params = {name: option.get("default") for name, option in spec.items()}
         params.update(source="restic", cluster="etcd", restic=environment)
         module = types.SimpleNamespace(params=params, check_mode=False)
-        return restore._made(t.cast("t.Any", module), Programs("/nowhere"), str(tmp_path / restore.FILE))
+        return restore._build_snapshot(
+            t.cast("t.Any", module), Programs("/nowhere"), str(tmp_path / restore.SNAPSHOT_FILE_NAME)
+        )
 
     def stored(_programs: object, repository: OwnBackups, cluster: str, file: str, _moment: object) -> Snapshot:
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
@@ -304,13 +306,13 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
     module: t.Any = types.SimpleNamespace(check_mode=True, params=params, run_command=None, warn=warnings.append)
     for program in ("restic", "etcd"):
         warnings.clear()
-        assert restore.provided(module) == {"changed": False, "actions": []}
+        assert restore.provide_snapshot(module) == {"changed": False, "actions": []}
         assert "The test restore ends here" in warnings[0]
         (tmp_path / program).touch(mode=0o755)
     module.check_mode = False
     (tmp_path / "restic").unlink()
     with pytest.raises(SnapshotError, match="Install restic"):
-        restore.provided(module)
+        restore.provide_snapshot(module)
 
 
 @pytest.mark.parametrize(
@@ -331,10 +333,10 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     params = {"restic": {"RESTIC_REPOSITORY": "/srv"}, "identity": {"members": ["etcd1"]}, "cluster": "etcd"}
     module: t.Any = types.SimpleNamespace(check_mode=False, params=params)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    text = restore.looked_up(module)["progress"]
+    text = restore.list_backups(module)["progress"]
     assert re.search(told, text) if told else not text
     monkeypatch.setenv("PATH", "/nowhere")
-    assert "restic cannot be run" in restore.looked_up(module)["progress"]
+    assert "restic cannot be run" in restore.list_backups(module)["progress"]
 
 
 def test_a_lost_cluster_is_named_with_the_command_that_brings_it_back() -> None:

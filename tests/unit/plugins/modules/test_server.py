@@ -159,11 +159,11 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
 
 def test_result() -> None:
     update_result = UpdateResult(actions=["restart etcd"], changes=(Change("A", None, "1"),), member_id="a1", pid=7)
-    result = server.result_of(update_result)
+    result = server.build_result(update_result)
     assert result["changed"] is True
     assert result["changes"] == [{"key": "A", "before": None, "after": "1"}]
     assert (result["pid"], result["member_id"], result["downtime"], result["notes"]) == (7, "a1", False, [])
-    assert server.result_of(UpdateResult())["changed"] is False
+    assert server.build_result(UpdateResult())["changed"] is False
 
 
 def test_diff_is_line_by_line() -> None:
@@ -171,13 +171,13 @@ def test_diff_is_line_by_line() -> None:
         before={"environment": {"B": "1", "A": "x"}, "release": None, "unit": "one"},
         after={"environment": {"B": "2", "A": "x"}, "release": "/opt/etcd/1", "unit": "one\ntwo\n"},
     )
-    diff = {one["before_header"]: (one["before"], one["after"]) for one in server.result_of(update_result)["diff"]}
+    diff = {one["before_header"]: (one["before"], one["after"]) for one in server.build_result(update_result)["diff"]}
     assert diff == {
         "environment": ("A=x\nB=1\n", "A=x\nB=2\n"),
         "release": ("", "/opt/etcd/1\n"),
         "unit": ("one\n", "one\ntwo\n"),
     }
-    assert server.result_of(UpdateResult())["diff"] == []
+    assert server.build_result(UpdateResult())["diff"] == []
 
 
 @pytest.mark.parametrize("member_id", ["a1", "b2"])

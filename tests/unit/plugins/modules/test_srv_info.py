@@ -118,7 +118,7 @@ def test_looks_again_until_nothing_is_wrong(monkeypatch: pytest.MonkeyPatch) -> 
     monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
     assert srv_info.gather(lambda: results.pop(0), 10) == {"ok": True}
-    assert clock.now == srv_info.PAUSE
+    assert clock.now == srv_info.POLL_INTERVAL_SECONDS
 
 
 def test_gives_up_in_time(monkeypatch: pytest.MonkeyPatch) -> None:

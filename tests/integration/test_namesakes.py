@@ -138,7 +138,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
     history = repository_of({"restic": where, "cluster": "etcd"}, ("e3e3e",))
     (hint,) = hints(history, [(now - 3 * DAY, now - DAY)])
-    assert re.search(r"that of etcd \(10577, .*=ID$", hint)
+    assert re.search(r"also has backups of etcd \(10577, .*=ID$", hint)
     assert "etcd_history_cluster_id" in hint
     assert not hints(history, [(now - DAY, now - 10)]), "it has nothing from then"
     lost = backups(ids=("10577",))

@@ -155,7 +155,7 @@ def test_a_server_cannot_name_a_directory_of_root_for_removal(tmp_path: Path) ->
 
     tried(
         "modules/server.py",
-        "If it is the member's directory, give it to nobody. Otherwise stop the server first.",
+        "If it is the member's directory, change its owner to nobody. Otherwise, stop the server first.",
         verify,
         give,
         lambda: verify(configured),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Messages, task names, descriptions and pages use the terms of the glossary in docs/architecture.md."""
+"""Messages, task names, descriptions and pages use the terms of the glossary in docs/glossary.md."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ READ = sorted(
 
 
 def test_the_glossary_has_the_terms_that_replace_others() -> None:
-    glossary = (ROOT / "docs" / "architecture.md").read_text().partition("## Glossary")[2].partition("\n## ")[0]
+    glossary = (ROOT / "docs" / "glossary.md").read_text()
     assert [term for term in FORMER.values() if term not in glossary] == []
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which hosts run which clusters, and why some cannot be adopted. Pure."""
+"""Group the observed servers into clusters, and refuse the servers that cannot be adopted."""
 
 from __future__ import annotations
 
@@ -30,10 +30,13 @@ _UNMANAGED = "is not managed by this collection"
 def find_clusters(
     servers: t.Sequence[ObservedServer], absent: t.Mapping[str, str], refusals: Refusals
 ) -> t.Sequence[t.Sequence[ObservedServer]]:
-    """Return the clusters with their hosts, in order, and standby members last. Hosts without etcd are left out.
+    """Return the servers of each cluster in inventory order, with standby members last.
 
-    :param absent: why there is no observation of a host, after its name.
-    :raises PlanRefused: a member is down, is a learner but no standby, cannot be read, or has no host here.
+    Hosts without an etcd member are left out.
+
+    :param absent: for each host that was not observed, the reason, as words that follow the host's name.
+    :raises PlanRefused: there is no cluster, or a member is down, is a learner but not a standby member, cannot be
+        read, or has no host in the inventory.
     """
     left_out = {server.host: why_left_out(server) for server in servers}
     servers = [server for server in servers if not left_out[server.host]]
@@ -55,7 +58,10 @@ def find_clusters(
 def _with_standby_members(
     voters: t.Sequence[ObservedServer], servers: t.Sequence[ObservedServer]
 ) -> list[ObservedServer]:
-    """Add the standby members that the voters list. Their data identifies them, as learners accept no login."""
+    """Return the voters, followed by the standby members that are in their member list.
+
+    A standby member is identified by the IDs in its data, because learners accept no login.
+    """
     local = voters[0].observed.local
     if local is None or local.status is None:
         return list(voters)
@@ -72,7 +78,10 @@ def _with_standby_members(
 def _refuse_standby_without_voters(
     servers: t.Sequence[ObservedServer], placed: t.Container[str], refusals: Refusals
 ) -> None:
-    """Refuse standby members that are in no cluster, unless a host that is refused may run one of their voters."""
+    """Add a refusal for each standby member whose host is not in ``placed``, so that its voters are unknown.
+
+    Add nothing if another host is already refused, because that host may run one of the voters.
+    """
     if any(server.host in refusals for server in servers if not standby_datacenter(server.observed)):
         return
     for server in servers:
@@ -82,7 +91,11 @@ def _refuse_standby_without_voters(
 
 
 def why_left_out(server: ObservedServer) -> str:
-    """Why a host has no member to adopt; empty if it may have one. A proxy gives the answers of members elsewhere."""
+    """Return why a host's etcd is not a member to adopt, or an empty string if it may be such a member.
+
+    The host may run a proxy, which relays the responses of members elsewhere, or an etcd that is part of other
+    software.
+    """
     process, service = server.observed.process, server.observed.service
     if process is not None and is_proxy(process.environment):
         return "runs an etcd proxy and no member"
@@ -91,11 +104,11 @@ def why_left_out(server: ObservedServer) -> str:
 
 
 def _refuse_unfit(server: ObservedServer, refusals: Refusals) -> None:
-    """Refuse a host whose server cannot be described. One without etcd is fit."""
+    """Add a refusal if the host's server cannot be adopted in its current state. A host without etcd passes."""
     host, observed = server.host, server.observed
     service, local = observed.service, observed.local
     keeper = observed.process.keeper if observed.process is not None else service.keeper
-    is_known = local is not None and local.healthy  # site names the problem, which may be gone by then
+    is_known = local is not None and local.healthy  # quorum.etcd.site reports the problem later, if it still exists
     if observed.system.uid:
         refusals.add("not-root", host)
     elif keeper is not None and keeper.problem and server.services and (not is_known or keeper.kind == "rootless"):
@@ -120,11 +133,16 @@ def _refuse_unfit(server: ObservedServer, refusals: Refusals) -> None:
 
 
 def _refuse(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
+    """Add the refusal ``adoption-differs`` for an unmanaged server, with this reason and remedy."""
     refusals.add("adoption-differs", host, state=_UNMANAGED, reason=reason, remedy=remedy)
 
 
 def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) -> None:
-    """Refuse a running server that is not healthy, has no vote, or is of a version that the collection does not run."""
+    """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem.
+
+    Examples are a learner, an unhealthy server, an unsupported version, and a configuration that the role cannot
+    reproduce.
+    """
     local, settings = observed.local, observed.running
     name = settings.get("ETCD_NAME", "")
     overrides = "; ".join(conflicting_drop_ins(observed.service.drop_ins, "", settings))
@@ -181,13 +199,16 @@ def _is_learner(local: ObservedEndpoint | None) -> bool:
 
 
 def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusals: Refusals) -> None:
-    """Refuse a learner that is not known to be a standby. ``observed`` is any host of its cluster."""
+    """Add a refusal for a learner that is not known to be a standby. ``observed`` is any host of its cluster."""
     code = "member-is-learner/datacenters" if allows_standby_members(observed) else "member-is-learner/single"
     refusals.add(code, subject, member_id=member_id)
 
 
 def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
-    """Refuse a running server that returns no member list. It may be healthy, and only refuse this client."""
+    """Add a refusal that explains why a running server returns no member list.
+
+    The server may be healthy, and only reject this client.
+    """
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
         reason = f"its HTTP gateway is off or unusable, and the host lacks the library for gRPC ({problem})"
@@ -200,7 +221,10 @@ def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: 
 
 
 def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
-    """Refuse members with the same name. A first start by discovery allows that, but an inventory does not."""
+    """Add a refusal for each member whose name another member also has.
+
+    A bootstrap by discovery allows duplicate names, but an inventory does not.
+    """
     counts = collections.Counter(server.member.name for server in hosts)
     for server in hosts:
         if counts[server.member.name] > 1:
@@ -208,6 +232,7 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
 
 
 def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
+    """Return whether a server with this environment listens for clients only on Unix sockets."""
     urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
     return all(url.strip().startswith("unix") for url in urls.split(","))
 
@@ -218,14 +243,18 @@ def _refuse_incomplete(
     absent: t.Mapping[str, str],
     refusals: Refusals,
 ) -> None:
-    """Refuse learners, and members that none of the hosts runs."""
+    """Add a refusal for each listed member of a cluster that none of its hosts runs.
+
+    :param hosts: the servers of the cluster.
+    :param servers: the servers of all hosts, which help to explain where the member is.
+    """
     present = {server.member.id for server in hosts}
     running = {server.observed.data.member_id for server in servers if server.observed.process is not None}
     local = hosts[0].observed.local
     for member in (local.members or ()) if local is not None else ():
         if member.id in present or (member.is_learner and member.id in running):
             continue
-        # In two data centers, only its host can tell whether a learner is a standby.
+        # With two data centers, only a learner's own host shows whether it is a standby member.
         if member.is_learner and not allows_standby_members(hosts[0].observed):
             _refuse_learner(member.label, member.id, hosts[0].observed, refusals)
         address, peer_urls = host_of(member.peer_urls[0]), ", ".join(member.peer_urls)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Running clusters → an inventory that describes them, as people write it. Pure."""
+"""Build a concise YAML inventory that describes running clusters. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -28,21 +28,25 @@ from .variables import Variables, defaults_of, own_member, variables_of
 # Values that only differ by the host's name or address have an expression for it, as people write them:
 # ``/etc/ssl/member-{{ inventory_hostname }}.pem``.
 
-# What other hosts never have in common with the only one.
+# Variables that stay with the host even if the cluster has only one host, because added hosts will differ in them.
 _IDENTITY = ("ansible_host", "etcd_name", "etcd_address")
 
 _BRACE = re.compile(r"[{}]")
 
-# Names of variables, with the value that each has on every host.
+# For each variable that may appear in a Jinja expression, its value on each host.
 Expressions = t.Mapping[str, t.Mapping[str, str]]
 
 
 class Template(str):
-    """A text with expressions for Jinja, unlike others, in which braces have no meaning."""
+    """A string with Jinja expressions that Ansible must evaluate. Braces in other strings are literal."""
 
 
 def split(by_host: t.Mapping[str, Variables], expressions: Expressions) -> tuple[Variables, dict[str, Variables]]:
-    """The variables that all hosts share, and the rest of each host."""
+    """Split the hosts' variables, and return the group variables and the remaining variables of each host.
+
+    A variable becomes a group variable if all hosts have the same value, or if the values only differ by
+    ``expressions``.
+    """
     shared: Variables = {}
     rest: dict[str, Variables] = {host: {} for host in by_host}
     for name in dict.fromkeys(name for variables in by_host.values() for name in variables):
@@ -57,7 +61,7 @@ def split(by_host: t.Mapping[str, Variables], expressions: Expressions) -> tuple
 
 
 def _shared(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
-    """One value for all hosts; ``None`` if there is none."""
+    """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none."""
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
         settings = t.cast("t.Mapping[str, Variables]", values)
@@ -65,10 +69,11 @@ def _shared(name: str, values: t.Mapping[str, object], expressions: Expressions)
         return None if any(rest.values()) else shared
     if len(values) == 1 and name in _IDENTITY:
         return None
-    # The URLs of a single member have its address, too: hosts that are added get their own.
+    # Even with a single member, URLs use an expression for the address, so that added hosts get their own URLs.
     if all(value == first for value in values.values()) and (len(values) > 1 or not name.endswith("-urls")):
         return first
-    # A server's own braces must not end up in a template. Beside an inserted expression, even one brace could.
+    # Braces from a server must not end up in a template. Next to an inserted expression, even a single brace could
+    # become Jinja syntax.
     if not all(isinstance(value, str) and not _BRACE.search(value) for value in values.values()):
         return None
     for order in itertools.permutations(expressions.items()):
@@ -80,7 +85,10 @@ def _shared(name: str, values: t.Mapping[str, object], expressions: Expressions)
 
 
 def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mapping[str, str]]]) -> str:
-    """The text with expressions for whole words. Of several with the same value, the first in this order is used."""
+    """Replace each whole word that equals a variable's value on this host with ``{{ variable }}``.
+
+    If several variables have the same value, the first in ``order`` is used.
+    """
     words: dict[str, str] = {}
     for name, values in order:
         words.setdefault(values[host], f"{{{{ {name} }}}}")
@@ -91,23 +99,25 @@ def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mappi
     return re.sub(rf"(?<![A-Za-z0-9])(?:{pattern})(?![A-Za-z0-9])", lambda match: words[match.group()], text)
 
 
-# --- Running clusters → an inventory that describes them ---
+# --- Inventory groups that describe running clusters ---
 
 GROUP = "etcd"
 _OTHER_GROUPS = ("all", "ungrouped", GROUP, "dns", "etcd_discovery")
 _PLACEHOLDER = re.compile(r"{[\w.]+}")
-_LEAST_VOTERS = 3  # of which one can restart
+_LEAST_VOTERS = 3  # the smallest cluster that keeps its quorum while a voter restarts
 
 
 @dataclasses.dataclass(frozen=True)
 class ObservedServer:
-    """A host of the present inventory. ``services`` are the systemd services of all its etcd servers, empty for one
-    that runs in none.
+    """A host of the inventory that the adoption runs with, and its observed server.
 
-    ``connection`` are the variables by which Ansible connects to it, without those in ``secrets``. ``overridden`` are
-    variables that files beside the inventory set for all hosts, over what a group in it sets. ``listed`` is the
-    entry of a standby member in the member list of the voters, since a learner returns no member list.
-    ``credentials`` are the variables ``etcd_connect_*`` with which the server was read.
+    :ivar services: the systemd units of all etcd servers on the host, with an empty string for a server without a unit.
+    :ivar connection: the variables with which Ansible connects to the host, except for secrets.
+    :ivar secrets: the names of the connection variables that are secret.
+    :ivar overridden: the variables that files next to the inventory set for all hosts. They take precedence over group
+        variables in the inventory file.
+    :ivar listed: a standby member's entry in the voters' member list, because a learner returns no member list.
+    :ivar credentials: the ``etcd_connect_*`` variables with which the server was observed.
     """
 
     host: str
@@ -121,13 +131,13 @@ class ObservedServer:
 
     @property
     def others(self) -> tuple[str, ...]:
-        """The services of other etcd servers on the host."""
+        """The service names of the other etcd servers on the host."""
         names = (service.rpartition(".")[0] for service in self.services)
         return tuple(name for name in names if name not in ("", self.observed.service.name))
 
     @property
     def member(self) -> Member:
-        """Its entry in the member list, which must exist."""
+        """The server's entry in the member list. ``ValueError`` is raised if it has no entry."""
         member = self.listed or own_member(self.observed)
         if member is None:
             raise ValueError(f"{self.host} has no member")
@@ -136,7 +146,7 @@ class ObservedServer:
 
 @dataclasses.dataclass(frozen=True)
 class ClusterGroup:
-    """A group with the hosts of one cluster: the variables of each, and those that all share, with remarks on them."""
+    """An inventory group for one cluster, with its host variables, group variables and comments (``remarks``)."""
 
     name: str
     hosts: t.Mapping[str, Variables]
@@ -147,10 +157,10 @@ class ClusterGroup:
 def describe(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]], *, user: str = ""
 ) -> tuple[ClusterGroup, ...]:
-    """Return one group for each cluster.
+    """Return an inventory group for each cluster, with the variables that describe its servers.
 
-    :param groups: the groups of the present inventory.
-    :param user: the etcd user with which the servers were read, if they need a login.
+    :param groups: the hosts of each group in the current inventory, whose names are reused if possible.
+    :param user: the etcd user with which the servers were observed, if they require a login.
     """
     if len(clusters) == 1:
         service = clusters[0][0].observed.service.name
@@ -162,7 +172,10 @@ def describe(
 
 
 def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.Sequence[t.Sequence[ObservedServer]]:
-    """The hosts with the names of their members, if so far they only have addresses."""
+    """Return the clusters with each host renamed after its member, if all hosts are currently named by IP address.
+
+    The address becomes ``ansible_host``. Nothing is renamed unless all member names are unique and valid as host names.
+    """
     member_names = [server.member.name for hosts in clusters for server in hosts]
     usable = len({*member_names}) == len(member_names) and all(
         is_host_name(name) and name not in (*_OTHER_GROUPS, "default") for name in member_names
@@ -183,7 +196,7 @@ def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.S
 def _names_of_clusters(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]]
 ) -> t.Iterator[str]:
-    """The names of the groups that have exactly the hosts of a cluster, or else numbered ones."""
+    """Yield a group name for each cluster: an existing group with exactly its hosts, or else ``etcd_NUMBER``."""
     hosts = {server.host for cluster in clusters for server in cluster}
     unusable = {*_OTHER_GROUPS, *hosts}
     for number, cluster in enumerate(clusters, start=1):
@@ -205,6 +218,11 @@ def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]
 
 
 def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
+    """Build the inventory group for one cluster, omitting defaults and moving shared values into group variables.
+
+    :param first: group variables that are written first and take precedence, such as the cluster's name.
+    :param user: the etcd user with which the servers were observed.
+    """
     described = {server.host: _describe_server(server, hosts) for server in hosts}
     overridden = {
         variable
@@ -230,7 +248,7 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
         for host in needed
     }
     variables = {**connection, **first, **login, **shared, **downtime, **shared_settings, **first}
-    # Files for all hosts override what a group in the inventory sets, but not what a host has.
+    # Variable files for all hosts override the inventory's group variables, but not its host variables.
     forced = {variable: value for variable, value in variables.items() if variable in overridden}
     return ClusterGroup(
         name,
@@ -241,6 +259,7 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
 
 
 def _without_defaults(server: ObservedServer, described: Variables, overridden: t.Collection[str]) -> Variables:
+    """Drop the variables that equal the role's defaults, except for ``etcd_settings`` and the ``overridden`` names."""
     defaults = defaults_of(server.observed, described, server.host)
     return {
         name: value
@@ -250,7 +269,7 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
 
 
 def _words(hosts: t.Sequence[ObservedServer]) -> Expressions:
-    """Variables of Ansible by which the values of hosts may differ."""
+    """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host."""
     words = {"inventory_hostname": {server.host: server.host for server in hosts}}
     if any("." in server.host and ip_of(server.host) is None for server in hosts):
         words["inventory_hostname_short"] = {server.host: server.host.partition(".")[0] for server in hosts}
@@ -260,12 +279,17 @@ def _words(hosts: t.Sequence[ObservedServer]) -> Expressions:
 
 
 def _addresses(hosts: t.Sequence[ObservedServer], described: t.Mapping[str, Variables]) -> Expressions:
-    """``etcd_address``, unless a variable that the inventory has anyway is the address of every host."""
+    """Return ``etcd_address`` as a further template variable, unless an Ansible variable already has these values."""
     addresses = {host: str(variables["etcd_address"]) for host, variables in described.items()}
     return {} if addresses in _words(hosts).values() else {"etcd_address": addresses}
 
 
 def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
+    """Yield comments for the inventory about what it cannot express.
+
+    They cover secrets that were not copied, the name chosen for the primary data center, and unit directives that have
+    no variable.
+    """
     secrets = sorted({name for server in hosts for name in server.secrets})
     if user:
         secrets.append("etcd_auth_password")
@@ -302,14 +326,14 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
         )
 
 
-# --- An inventory as YAML, as people write it ---
+# --- Rendering the inventory as YAML ---
 
 _HEAD = "# Made by quorum.etcd.adopt from the running servers. Variables that are not here have their defaults.\n---\n"
 _WIDTH = 110
 
 
 def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
-    """The whole file."""
+    """Render the groups as a complete YAML inventory file."""
     lines = [f"{GROUP}:"]
     if len(groups) == 1:
         lines += _group_lines(groups[0], "  ")
@@ -321,7 +345,7 @@ def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
 
 
 def has_same_content(text: str, other: str) -> bool:
-    """Whether two inventories only differ in comments and layout."""
+    """Return whether two YAML inventories are valid and differ at most in comments and layout."""
     try:
         return bool(yaml.load(text, _Loader) == yaml.load(other, _Loader))  # noqa: S506 - a safe loader
     except yaml.YAMLError:
@@ -329,13 +353,14 @@ def has_same_content(text: str, other: str) -> bool:
 
 
 class _Loader(yaml.SafeLoader):
-    """Reads values with tags of Ansible, such as ``!vault``, as pairs of tag and text."""
+    """A safe YAML loader that reads values with Ansible's tags, such as ``!vault``, as pairs of tag and string."""
 
 
 _Loader.add_multi_constructor("!", lambda _loader, tag, node: (tag, str(node.value)))
 
 
 def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
+    """Render the ``hosts`` and ``vars`` sections of a group as YAML lines, with its remarks as comments."""
     lines = [f"{indent}hosts:"]
     for host, variables in group.hosts.items():
         lines += _entry(_scalar(host), variables, f"{indent}  ", in_one_line=True)
@@ -350,6 +375,10 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
 
 
 def _entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
+    """Render a key and its value as YAML lines.
+
+    :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line.
+    """
     if not isinstance(value, dict):
         return [f"{indent}{key}: {_scalar(value)}"]
     if not value:
@@ -365,7 +394,12 @@ def _entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -
 
 
 def _scalar(value: object, *, flow: bool = False) -> str:
-    """A plain value or list. Text with expressions is quoted, and other text with braces is no template."""
+    """Render a scalar or a list as YAML on one line.
+
+    A ``Template`` is quoted. Any other string with braces is written so that Ansible does not evaluate it.
+
+    :param flow: whether the value is inside a flow-style list or mapping, where more characters need quoting.
+    """
     if isinstance(value, Template):
         return quoted(value)
     if isinstance(value, str) and ("{" in value or not value.isprintable()):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Recognise the standby members of a cluster in two data centers, and describe them. Pure."""
+"""Recognize and describe the standby members of a cluster in two data centers. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ def standby_datacenter(observed: ObservedHost) -> str:
 
 
 def allows_standby_members(observed: ObservedHost) -> bool:
-    """Return whether a server has the limit of learners that the collection sets for two data centers."""
+    """Return whether a server has the ``max-learners`` value that the collection sets for two data centers."""
     return observed.running.get("ETCD_MAX_LEARNERS") == str(MOST_LEARNERS)
 
 
 def name_serving_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
-    """Choose a name for the data center that serves, or return an empty string if no member is a standby.
+    """Choose a name for the primary data center, ``main`` or ``other``, or return an empty string without standbys.
 
-    Only standby members record the name of their data center.
+    A name must be invented because only standby members record the name of their data center.
     """
     taken = set(filter(None, map(standby_datacenter, cluster)))
     return next((name for name in _SERVING_NAMES if name not in taken), _SERVING_NAMES[0]) if taken else ""
@@ -40,10 +40,11 @@ def name_serving_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
 def environment_after_switchover(
     standby: ObservedHost, standby_member: Member, voter: ObservedHost, voter_member: Member
 ) -> dict[str, str]:
-    """Return the environment that a standby member needs once its data center serves.
+    """Return the environment that a standby member needs once its data center is the primary.
 
     A standby member listens on loopback and has no quota, whatever the inventory says. If these two values were written
-    to the inventory, no client could reach the member after a switchover. The values of a voter take their place.
+    to the inventory, no client could reach the member after a switchover. They are replaced by a voter's values, with
+    the standby member's own address and port.
     """
     hosts = {
         _listen_host(voter): _listen_host(standby),
@@ -55,15 +56,17 @@ def environment_after_switchover(
 
 
 def _listen_host(observed: ObservedHost) -> str:
+    """Return the host part of the first URL on which a server listens for peers."""
     return host_of(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
 
 
 def _client_port(observed: ObservedHost) -> int | None:
+    """Return the port of the first URL on which a server listens for clients, or ``None``."""
     return urllib.parse.urlsplit(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
 
 
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
-    """Replace the host and the port of a URL by their counterparts, where they have any."""
+    """Replace the host and the port of an http or https URL according to these mappings, if they are listed there."""
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
         return url

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A running server → the variables that describe it. Pure.
+"""Derive the role variables that describe a running server. This module does no I/O.
 
-The settings are what remains once the role's own settings for the other variables are compared with the server: a run
-with these variables changes nothing in effect.
+``etcd_settings`` gets every setting in which the server differs from what the role derives from the other variables. A
+run with these variables therefore does not change the server's effective configuration.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ Variables = t.Dict[str, object]
 
 CLIENT_PORT, PEER_PORT = 2379, 2380
 _CLIENTS, _PEERS = "http://localhost:2379", "http://localhost:2380"  # etcd's defaults
-# Settings with a variable of their own, besides those that a user cannot set.
+# Settings that have their own variable, in addition to the settings in OWNED.
 _VARIABLES = ("data-dir",)
 
 
 def own_member(observed: ObservedHost) -> Member | None:
-    """The entry of a host's server in the member list; ``None`` if it returns none."""
+    """Return the server's own entry in the member list that it reports, or ``None`` if there is no such entry."""
     local = observed.local
     if local is None or local.status is None:
         return None
@@ -51,9 +51,9 @@ def variables_of(
     datacenter: str = "",
     settings_from: t.Mapping[str, str] | None = None,
 ) -> Variables:
-    """Return all role variables that describe a healthy server, in the order in which people write them.
+    """Return all role variables that describe a healthy server, in the order in which they go into the inventory.
 
-    :param settings_from: the environment to describe instead of the server's present environment.
+    :param settings_from: the environment to describe instead of the server's current environment.
     """
     environment = dict(settings_from or observed.running)
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
@@ -78,7 +78,7 @@ def variables_of(
     )
     spec, settings = _with_settings(spec, environment)
     if has_to_move(str(settings.get("wal-dir", ""))):
-        settings.pop("wal-dir")  # the log moves to the data
+        settings.pop("wal-dir")  # the WAL moves into the data directory
     if "log-outputs" in settings:
         settings["log-outputs"] = _log_outputs_on_host(str(settings["log-outputs"]), spec.service)
     return {
@@ -100,7 +100,7 @@ def variables_of(
 
 
 def _log_outputs_on_host(outputs: str, service: str) -> str:
-    """Replace log files in volumes by files below ``/var/log``.
+    """Return a ``log-outputs`` value in which files in container volumes are moved to ``/var/log/SERVICE``.
 
     Only root can enter the directories of a container engine, and the engine deletes a volume without a container.
     """
@@ -111,7 +111,11 @@ def _log_outputs_on_host(outputs: str, service: str) -> str:
 
 
 def _address_of(observed: ObservedHost, member: Member) -> tuple[str, int]:
-    """Where others connect to the member: at its host, if its URL does not say so, as with ``0.0.0.0``."""
+    """Return the address and the port at which peers reach a member, from its first peer URL.
+
+    If that URL has an unusable address such as ``0.0.0.0``, return the host's default address instead, or ``127.0.0.1``
+    if the server listens on loopback.
+    """
     address, port = _socket(member.peer_urls[0], PEER_PORT)
     if not unreachable(address, alone=True):
         return address, port
@@ -120,7 +124,11 @@ def _address_of(observed: ObservedHost, member: Member) -> tuple[str, int]:
 
 
 def _directories(observed: ObservedHost) -> Variables:
-    """Where the data is to be, and where a container has it until then: nothing else tells whose that is."""
+    """Return the variables ``etcd_data_dir`` and ``etcd_former_data_dir`` for a server.
+
+    Data that cannot stay in its directory moves to ``/var/lib/SERVICE``. For a container, the current directory is then
+    named in ``etcd_former_data_dir``, because nothing else shows which member the data belongs to.
+    """
     if not has_to_move(observed.data.path):
         return {"etcd_data_dir": observed.data.path, "etcd_former_data_dir": ""}
     is_contained = observed.process is not None and observed.process.keeper is not None
@@ -129,12 +137,15 @@ def _directories(observed: ObservedHost) -> Variables:
 
 
 def _is_alone(observed: ObservedHost) -> bool:
-    """Whether its cluster has no other members."""
+    """Return whether the server reports that it is the only member of its cluster."""
     return observed.local is not None and len(observed.local.members or ()) == 1
 
 
 def _usable(urls: str, address: str, *, alone: bool) -> str:
-    """The URLs at which clients are to connect, with the member's address in those that they could not use."""
+    """Return comma-separated client URLs in which each host that clients cannot reach is replaced by ``address``.
+
+    :param alone: whether the cluster has a single member, which allows loopback addresses.
+    """
     usable = []
     for url in map(str.strip, urls.split(",")):
         (host, port), scheme = _socket(url, CLIENT_PORT), url.partition("://")[0]
@@ -144,7 +155,7 @@ def _usable(urls: str, address: str, *, alone: bool) -> str:
 
 
 def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Variables:
-    """What the role uses for each of these variables if the inventory does not set it."""
+    """Return the role's default for each variable that ``variables_of`` describes, for this host."""
     return {
         "etcd_name": host,
         "etcd_address": unset_address(observed),
@@ -164,12 +175,16 @@ def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Vari
 
 
 def _group_of(directory: ObservedPath) -> str:
-    """The group of the data. That of root, or one without a name, is there by accident, as the directory is private."""
+    """Return the value for ``etcd_group``: the data directory's group, or else the name of the directory's owner.
+
+    The group ``root`` or a group without a name is ignored. It is accidental, because only the owner can use the
+    directory.
+    """
     return directory.owner if directory.group == "root" or directory.group.isdigit() else directory.group
 
 
 def _fixed(observed: ObservedHost) -> Variables:
-    """Variables that need not be set, unless another file sets them for another role."""
+    """Return the variables that normally keep their defaults, and are only written if another file overrides them."""
     return {
         "etcd_cluster_name": "etcd",
         "etcd_deployment": "systemd",
@@ -180,12 +195,13 @@ def _fixed(observed: ObservedHost) -> Variables:
 
 
 def _config_dir(observed: ObservedHost) -> str:
+    """Return ``/etc/SERVICE``, or a separate directory if another tool's files are already there."""
     service = observed.service.name
     return separate_config_dir(service) if observed.files.unmanaged else f"/etc/{service}"
 
 
 def _socket(urls: str, port: int) -> tuple[str, int]:
-    """Host and port of the first URL, with etcd's default for the port."""
+    """Return the host and the port of the first of some comma-separated URLs. ``port`` is the default port."""
     with contextlib.suppress(ValueError):
         parts = urllib.parse.urlsplit(urls.partition(",")[0].strip())
         return parts.hostname or "", parts.port or port
@@ -193,7 +209,10 @@ def _socket(urls: str, port: int) -> tuple[str, int]:
 
 
 def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
-    """The spec with the address to listen on that leaves the fewest settings, and these settings."""
+    """Return the spec and the ``etcd_settings`` that together reproduce a server's environment.
+
+    The spec gets an explicit listen address only if that leaves fewer settings.
+    """
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
     urls = environment.get("ETCD_LISTEN_PEER_URLS") or _PEERS
@@ -207,19 +226,19 @@ def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[
 
 
 def _connections(environment: t.Mapping[str, str]) -> Connections:
-    """The connections of a server with certificates of the collection."""
+    """Derive the ``Connections`` of a server that uses the collection's certificates from its environment."""
     clients = environment.get("ETCD_ADVERTISE_CLIENT_URLS", "")
     peers = "https" if "https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") else "http"
     return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
 
 
 def _further_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
-    """The settings that differ in effect from those that follow from the other variables."""
+    """Return the settings whose effective values in the environment differ from what the role derives from the spec."""
     version = Version.parse(spec.version)
     own = own_settings(spec)
     certificates = [name for name in OWN_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []
     settings: Variables = {}
-    # Certificates and URLs come last, and in their order.
+    # The TLS and URL settings come last, in the order of OWN_SETTINGS.
     for name in sorted(names(version), key=lambda name: OWN_SETTINGS.index(name) if name in OWN_SETTINGS else -1):
         if name in OWNED or name in _VARIABLES or name in certificates or name.startswith("discovery"):
             continue
@@ -231,7 +250,12 @@ def _further_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Var
 
 
 def _typed(name: str, text: str, in_one_spelling: str) -> object:
-    """A value as people write it in YAML."""
+    """Convert a setting's string value to what belongs in YAML: a boolean, an integer, or a duration with a unit.
+
+    Other values stay strings.
+
+    :param in_one_spelling: the value as normalized by ``in_effect``.
+    """
     described = setting(name)
     kind = described.kind if described is not None else ""
     if kind == "bool":

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The base class of all action plugins."""
+"""Define the base classes of the collection's action plugins."""
 
 from __future__ import annotations
 
@@ -24,22 +24,23 @@ from .output import show
 from .results import escape_control_characters, filter_result
 
 Result = t.Dict[str, t.Any]
-_PRINTS_LINES = CORE >= (2, 19)  # before, messages of several lines are JSON in one line
+_PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
 _MODULES = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(__file__))), "modules")
 
 
 class Action(ActionBase):
-    """An action plugin of this collection. Its work is in ``act``."""
+    """The base class of the collection's action plugins. Subclasses implement ``act``."""
 
     def act(self, options: Result, variables: Result) -> Result:
-        """The result of the task. ``options`` are valid if the plugin has its documentation in a ``.yml`` file.
+        """Do the plugin's work, and return the task's result.
 
-        :raises QuorumError: the task fails with this message.
+        :param options: the task's options. They are already validated if the plugin is documented in a ``.yml`` file.
+        :raises QuorumError: the task fails with the error's message.
         """
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
-        """Validate the options, and return the result of ``act``."""
+        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``."""
         super().run(tmp, task_vars)
         try:
             refuse_injected_facts(self._task, task_vars or {})
@@ -54,13 +55,13 @@ class Action(ActionBase):
         return result
 
     def call(self, module: str, options: Result, variables: Result) -> Result:
-        """Run a module of this collection, and return the documented part of its result.
+        """Run a module of this collection on the host, and return the documented part of its result.
 
-        :raises InvalidInput: the host's Python cannot read the module.
+        :raises InvalidInput: the host's Python is too old to parse the module.
         """
         options = {**options, **host_tool_options(module, options)}
         result = filter_result(module, self._execute(module, options, variables))
-        printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a terminal joins them
+        printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a pseudo-terminal merges both streams
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
                 "The host's Python is older than 3.8.",
@@ -89,7 +90,7 @@ class Action(ActionBase):
 
     @functools.cached_property
     def _parsed_config_files(self) -> dict[str, dict[str, str]]:
-        """Return the settings that were parsed for this task's host so far, by file digest."""
+        """The settings that were parsed for this task's host so far, by file digest."""
         return {}
 
     def _execution_options(self) -> Result:
@@ -97,6 +98,7 @@ class Action(ActionBase):
         return {}
 
     def _options(self) -> Result:
+        """Return the task's options, validated against the plugin's ``.yml`` documentation if that exists."""
         # Not type(self): Mitogen derives its own class from each action plugin.
         plugin = next(base for base in type(self).__mro__ if base.__name__ == "ActionModule" or base is Action)
         name = plugin.__module__.rpartition(".")[2]
@@ -109,7 +111,7 @@ class Action(ActionBase):
 
 
 class ModuleAction(Action):
-    """Runs ``module`` with the options of the task, as Ansible would, and filters its result."""
+    """An action plugin that runs ``module`` with the task's options, as Ansible would, and filters the result."""
 
     module: str
     _supports_async = True
@@ -134,9 +136,11 @@ def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
 
 
 def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Options with the ``moment`` in seconds since the epoch: hosts may have other time zones.
+    """Return a copy of the options with ``moment`` converted to seconds since the epoch, if it is set.
 
-    :raises InvalidInput: it is no time.
+    The controller converts the time because the hosts may be in other time zones.
+
+    :raises InvalidInput: ``moment`` is not a valid time.
     """
     if not options.get("moment"):
         return dict(options)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates a role's variables, and gathers facts first if the variables need them. Runs on the controller."""
+"""Validate a role's variables on the controller, and gather facts first if the variables need them."""
 
 from __future__ import annotations
 
@@ -27,23 +27,27 @@ from .task_variables import TaskVariables, templates_behind, variables_behind
 VERSION = "etcd_version"
 
 _SHOWN = 60
-# By role. Those of the others are checked by plans and modules.
+# Additional checks, by role. The variables of the other roles are checked by the planner and the modules.
 _RULES = {"proxy": proxy_errors}
-# Their values are not shown. With no_log, Ansible before 2.19 refuses dictionaries with encrypted values.
+# Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects
+# dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities)\Z")
 _TRAILING_COMMENT = re.compile(r".*[ \t][#;].*")
 _FACT = re.compile(r"\bansible_(?:facts\W{1,3})?(\w*)")
-# Variables of the connection and the command line, which need not be defined.
+# Variables of the connection and the command line. They look like facts, but gathering facts does not define them.
 _NO_FACTS = connection_variable_names() | {"ansible_inventory_sources"}
 
 
 class ValidatingAction(Action):
-    """Replaces Ansible's own validation of role arguments, which fails if facts were not gathered."""
+    """An action that replaces Ansible's validation of role arguments, which fails if facts were not gathered."""
 
     def variables_of(self, variables: Result) -> TaskVariables:
-        """The variables of the task's host. An unset version is the newest, since others may compare it."""
+        """Return the task's variables for lazy evaluation, with an empty ``etcd_version`` set to the newest release.
+
+        The version needs a value because other variables may compare it.
+        """
         own = TaskVariables(self._templar, variables)
-        with contextlib.suppress(AnsibleError):  # it is reported with the other variables
+        with contextlib.suppress(AnsibleError):  # the error is reported later, with those of the other variables
             if VERSION in variables and not own.get(VERSION):
                 return own.changed({VERSION: NEWEST})
         return own
@@ -52,7 +56,7 @@ class ValidatingAction(Action):
         """Validate the role's variables, after gathering the facts that they need.
 
         :param only: limits the validation to these variables and to the variables that they use.
-        :returns: the result, which has failed if there are errors, and the variables of the host, with its facts.
+        :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
         """
         own = self.variables_of(variables)
         path = f"{variables['role_path']}/meta/argument_specs.yml"
@@ -74,7 +78,7 @@ class ValidatingAction(Action):
         for name in filter(variables.__contains__, spec):
             try:
                 values[name] = own[name]
-            except KeyError:  # it is omitted
+            except KeyError:  # the value is ``omit``
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
                 unclear.append(error)
@@ -84,7 +88,7 @@ class ValidatingAction(Action):
         if check and not errors and not unclear:
             errors = check(values)
         if errors:
-            # Without the facts, which would hide the message.
+            # Leave out the facts, which would bury the message in the output.
             text = "\n".join(["Variables are not valid, and nothing was changed:", *errors, *comments])
             return {"changed": False, "failed": True, "msg": text}, own
         if unclear:
@@ -93,7 +97,11 @@ class ValidatingAction(Action):
 
 
 def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[str, t.Any]) -> list[str]:
-    """One line per error. Lists and dictionaries may be text or empty, and an empty number or boolean is unset."""
+    """Validate variables against a role's argument spec, and return a message for each error.
+
+    Unlike in Ansible, a list or a dictionary may be given as a string or be empty, and an empty string for a number or
+    a boolean counts as unset.
+    """
     unset = {name for name, value in variables.items() if value == "" and spec[name].get("type") in ("int", "bool")}
     variables = {name: value for name, value in variables.items() if name not in unset}
     errors, values = [], dict(variables)
@@ -115,13 +123,14 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
 
 
 def comment_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> list[str]:
-    """Return a warning for each value that seems to end with a comment of an INI inventory.
+    """Return a warning for each variable whose value seems to end with a comment from an INI inventory.
 
-    This is no error, because a running cluster may already have such a name or password. Values are not shown, because
-    they may be secret.
+    This is not an error, because a running cluster may already have such a name or password. The values are not shown,
+    because they may be secret.
 
     :param names: the variables of the role.
-    :param variables: all variables of the host before evaluation, so that defaults that use a value are not named, too.
+    :param variables: all variables of the host before templating, so that defaults that use such a value are not
+        reported too.
     """
     inventory = str(variables.get("inventory_file") or "")
     if not inventory or inventory.endswith((".yml", ".yaml", ".json")):
@@ -137,9 +146,9 @@ def comment_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
 
 
 def _to_int(value: t.Any) -> int | None:
-    """Convert to an integer. ``None`` stays ``None``.
+    """Convert a value to an integer, and leave ``None`` unchanged.
 
-    :raises ValueError: it is not an integer.
+    :raises ValueError: the value is not an integer.
     """
     try:
         return None if value is None else int(check_type_int(value))
@@ -147,14 +156,15 @@ def _to_int(value: t.Any) -> int | None:
         raise ValueError("not an integer") from error
 
 
-# Before ansible-core 2.19, its own error for an integer does not contain the value.
+# Integers are converted here because, before 2.19, ansible-core's own error does not show the value.
 _CONVERTERS: dict[str, t.Callable[[t.Any], t.Any]] = {**TYPES, "int": _to_int}
 
 
 def lacks_facts(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> bool:
-    """Whether any of these variables needs missing facts, directly or through other variables.
+    """Return whether any of these variables uses a fact that is missing, directly or through other variables.
 
-    A missing fact does not always cause an error: ``default`` may hide it and lead to a different value.
+    The templates are searched instead of evaluated, because ``default`` may hide a missing fact and give a different
+    value.
     """
     gathered = variables.get("ansible_facts") or {}
     for template in templates_behind(names, variables):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All undocumented parts of ansible-core that the controller's plugins use, and all differences between its versions.
+"""Wrap all undocumented parts of ansible-core that the plugins use, and all differences between its versions.
 
 Each function says why the documented API is not enough. ``tests/unit/test_layers.py`` keeps other files from using
 these parts, and ``test__compat.py`` runs each function with every supported version.
@@ -44,8 +44,8 @@ if CORE < _OLDEST_CORE:
         "an execution environment that has one."
     )
 
-# Before 2.19, Ansible calls any other error of a lookup an unhandled exception. Later, these names are only aliases of
-# AnsibleError, and are due for deprecation.
+# Before 2.19, Ansible reports any other error from a lookup as an unhandled exception. In later versions, these names
+# are only aliases of AnsibleError, and are due for deprecation.
 FilterFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else errors.AnsibleFilterError
 LookupFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else errors.AnsibleLookupError
 
@@ -54,7 +54,7 @@ LookupFailed: type[Exception] = errors.AnsibleError if _HAS_DATA_TAGGING else er
 
 
 def as_data(value: T) -> T:
-    """Return a value whose strings Ansible never evaluates as templates. Since 2.19, that is the default."""
+    """Mark a value as unsafe, so that Ansible never templates its strings. Since 2.19, that is the default."""
     if _HAS_DATA_TAGGING:
         return value
     from ansible.utils.unsafe_proxy import wrap_var  # due for deprecation
@@ -63,7 +63,7 @@ def as_data(value: T) -> T:
 
 
 def is_vaulted(value: object) -> bool:
-    """Return whether a value is an inline vault. Its class has no documented name, and changed in 2.19."""
+    """Return whether a value is a vault-encrypted string. Its class has no documented name, and changed in 2.19."""
     return type(value).__name__ in ("AnsibleVaultEncryptedUnicode", "EncryptedString")
 
 
@@ -111,17 +111,21 @@ def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
 
 
 def is_extra_variable(loader: DataLoader, name: str) -> bool:
-    """Return whether ``--extra-vars`` sets a variable. Nothing else tells where a value comes from."""
+    """Return whether ``--extra-vars`` sets a variable. No documented API shows where a value comes from."""
     return name in load_extra_vars(loader)
 
 
 def is_set_by_task(task: t.Any, host: str, name: str) -> bool:
-    """Return whether ``set_fact`` or ``register`` has set a variable in this run, and not a module's facts."""
+    """Return whether ``set_fact`` or ``register``, as opposed to a module's facts, has set a variable in this run."""
     return name in task.get_variable_manager()._nonpersistent_fact_cache.get(host, {})
 
 
 def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Add facts to the variables as Ansible does after the task: under both names, without connection variables."""
+    """Return the variables with the facts added as Ansible adds them after a task.
+
+    The facts appear both at the top level and in ``ansible_facts``. Connection variables are removed from the top
+    level.
+    """
     return {**variables, **clean_facts(facts), **namespace_facts(facts)}
 
 
@@ -147,7 +151,7 @@ def play_strategy(task: t.Any) -> str:
 
 
 class TaskOutcome(t.NamedTuple):
-    """What a callback is told about a task on a host."""
+    """The host, the action and the result that a callback plugin receives for a task."""
 
     host: str
     action: str
@@ -155,14 +159,14 @@ class TaskOutcome(t.NamedTuple):
 
 
 def read_task_outcome(outcome: t.Any) -> TaskOutcome:
-    """Read the argument of a callback's method. It has public attributes only since 2.19."""
+    """Convert the result object that a callback method receives, which has public attributes only since 2.19."""
     if _HAS_DATA_TAGGING:
         return TaskOutcome(outcome.host.get_name(), outcome.task.action, outcome.result)
     return TaskOutcome(outcome._host.get_name(), outcome._task.action, outcome._result)
 
 
 def hide_result(result: dict[str, t.Any]) -> None:
-    """Keep a result out of the output. The keyword ``no_log`` would hide the errors of the task as well."""
+    """Mark a result so that Ansible does not print it. The keyword ``no_log`` would hide the task's errors too."""
     result["_ansible_no_log"] = True
 
 
@@ -175,7 +179,7 @@ def hide_connection_output(connection: t.Any) -> None:
 
 
 def ansible_setting(name: str) -> t.Any:
-    """Return a setting of Ansible. The lookup ``config`` needs a templar, which several callers do not have."""
+    """Return an Ansible configuration setting. The lookup ``config`` needs a templar, which some callers lack."""
     return getattr(constants, name)
 
 
@@ -191,7 +195,10 @@ def command_line_option(name: str) -> t.Any:
 
 
 def prints_for_people() -> bool:
-    """Return whether the stdout callback is the default callback or extends it, and does not print JSON or the like."""
+    """Return whether the stdout callback prints human-readable text, and not JSON or a similar format.
+
+    That is assumed for the default callback and its subclasses.
+    """
     callback = callback_loader.get(constants.config.get_config_value("DEFAULT_STDOUT_CALLBACK"), class_only=True)
     return callback is None or issubclass(callback, CallbackModule)
 
@@ -219,7 +226,7 @@ def is_ignored_in_inventory(name: str) -> bool:
 
 
 def load_inventory(path: str, loader: DataLoader, group: str) -> tuple[list[str], t.Any]:
-    """Load another inventory, and return the hosts of a group with the ``hostvars``.
+    """Load another inventory, and return the names of a group's hosts and the inventory's ``hostvars``.
 
     ``ansible-inventory`` would print the variables without evaluating their templates.
     """
@@ -229,11 +236,14 @@ def load_inventory(path: str, loader: DataLoader, group: str) -> tuple[list[str]
 
 
 Vault = VaultLib
-"""Encrypts and decrypts files. The filters ``vault`` and ``unvault`` need the password, which plugins are not given."""
+"""The class that encrypts and decrypts files.
+
+The filters ``vault`` and ``unvault`` need the password, which plugins are not given.
+"""
 
 
 def run_vault(loader: DataLoader) -> Vault | None:
-    """Return the vault with the passwords of this run."""
+    """Return the ``Vault`` that holds this run's vault passwords, or ``None`` if the loader has no vault."""
     return getattr(loader, "_vault", None)
 
 
@@ -246,9 +256,9 @@ def is_vault_data(data: str | bytes) -> bool:
 
 
 class RemoteFiles:
-    """Copies files to and from a host with the methods that Ansible's own actions ``copy`` and ``fetch`` use.
+    """File transfer to and from a host, with the private methods that Ansible's ``copy`` and ``fetch`` use.
 
-    An action plugin has no documented way to do so, and a module's options cannot hold a database.
+    An action plugin has no documented way to transfer files, and a module's options cannot hold a database.
     """
 
     def __init__(self, action: t.Any) -> None:
@@ -256,9 +266,9 @@ class RemoteFiles:
 
     @contextlib.contextmanager
     def temporary_directory(self) -> t.Iterator[str]:
-        """Create a directory, and remove it afterwards even if ``ANSIBLE_KEEP_REMOTE_FILES`` is set.
+        """Yield a new temporary directory on the host, and remove it even if ``ANSIBLE_KEEP_REMOTE_FILES`` is set.
 
-        The directory is separate from the one that Ansible manages for modules.
+        The directory is separate from the directory that Ansible manages for modules.
         """
         shell = self._action._connection._shell
         for_modules = shell.tmpdir

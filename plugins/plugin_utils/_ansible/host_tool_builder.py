@@ -21,14 +21,15 @@ _SOURCES = Path(__file__).parents[2] / "module_utils"
 _ENTRY_POINT = "_host_tool/main.py"
 _PACKAGE = "quorum_etcd"
 _MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(main(sys.argv[1:]))\n"
-# Every observation needs the checksum, and parsing the sources with ast would take ten times as long as this search.
+# Every observation needs the checksum, and parsing the sources with ast would take ten times as long as this regular
+# expression.
 _RELATIVE_IMPORT = re.compile(r"^ *from (\.+)(\S*) import (\w*)", re.MULTILINE)
 _MORE_NAMES = re.compile(r"(?: as \w+)?, (\w+)")
 
 
 @functools.lru_cache(maxsize=None)
 def collect_entries() -> dict[str, bytes]:
-    """Collect the files of the tool, by their names in the archive."""
+    """Return the contents of all files of the host tool by archive path, found by following relative imports."""
     sources: dict[str, str] = {}
     waiting = [_ENTRY_POINT]
     while waiting:
@@ -43,12 +44,12 @@ def collect_entries() -> dict[str, bytes]:
 
 
 def tool_checksum() -> str:
-    """Return the checksum by which hosts compare their tool with the tool of this collection."""
+    """Return the checksum of this collection's host tool, which hosts compare with their installed copy."""
     return compute_checksum(collect_entries())
 
 
 def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
-    """Build the tool, and return it in Base64. The archive has a fixed order and no timestamps."""
+    """Build the host tool's zip archive, and return it in Base64. The order is fixed and there are no timestamps."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
         for name, content in sorted((entries or collect_entries()).items()):

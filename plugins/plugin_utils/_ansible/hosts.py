@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a play knows about its hosts. For the action plugins of this collection; runs on the controller."""
+"""Collect what a play knows about its hosts: their clusters, their observed state, or why they are absent."""
 
 from __future__ import annotations
 
@@ -30,12 +30,15 @@ OBSERVED = "__etcd_observed"  # the role's registered result: the observation, w
 
 VariablesOf = t.Callable[[str], t.Mapping[str, t.Any]]  # returns the variables of a host
 
-# Signs of this collection's variables in a file. A vault may contain some.
+# Matches a file that has variables of this collection, or that is encrypted and may have such variables.
 _VARIABLES = re.compile(r"\b(etcd|dnsmasq)_\w|\A\$ANSIBLE_VAULT")
 
 
 class KnownHost(t.NamedTuple):
-    """What a play needs to know of every host. ``machine`` is equal for hosts on the same machine, empty if unknown."""
+    """The cluster and the member name of an inventory host, which are known even if the host was not observed.
+
+    :ivar machine: a string that is equal for hosts on the same machine, or empty if the host was not observed.
+    """
 
     host: str
     cluster: str
@@ -47,9 +50,9 @@ class KnownHost(t.NamedTuple):
 class PlayHost:
     """One host as this play knows it.
 
-    Either ``spec`` and ``observed`` are both set, or ``absent`` has the reason, to be read after the host's name.
+    Either ``spec`` and ``observed`` are both set, or ``absent`` has the reason, as words that follow the host's name.
 
-    :param spec: the evaluated variables, by the fields of ``MemberSpec``.
+    :param spec: the evaluated variables, keyed by the fields of ``MemberSpec``.
     :param failed: whether the host was reached, but failed in an earlier task.
     :param version: the version of the host's member.
     :param address: the host's default address.
@@ -91,9 +94,9 @@ def play_hosts(
     *,
     for_status: bool = False,
 ) -> tuple[PlayHost, ...]:
-    """Return the hosts of ``known_hosts`` with their observations, or with the reasons why they have none.
+    """Return a ``PlayHost`` for each host of ``known_hosts``, with its observed state or the reason why it is absent.
 
-    :param for_status: whether an observation for a status counts, although its spec has only a few fields.
+    :param for_status: whether to accept observations made for a status report, whose specs have only a few fields.
     :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
     """
     records = _read_records(hosts, variables["hostvars"])
@@ -123,7 +126,7 @@ def known_hosts(
 ) -> tuple[KnownHost, ...]:
     """Return the cluster and the member name of each host, in the given order.
 
-    A host on which a condition keeps the role from running is left out, unless etcd lists its member.
+    A host on which a ``when`` condition skips the role is left out, unless etcd lists its member.
 
     :param variables: the variables of the task.
     :param variables_of: returns the variables of a host that was not observed. The default is ``hostvars``, which lacks
@@ -134,7 +137,9 @@ def known_hosts(
 
 
 def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRecord]:
-    """Read the variables of each host and decode its observation. Each of these takes about a millisecond.
+    """Return a ``_HostRecord`` by host name, with the host's raw variables and its decoded observation.
+
+    Reading the variables and decoding the observation each take about a millisecond per host.
 
     :raises InvalidInput: a host is not in the inventory.
     """
@@ -161,7 +166,7 @@ def _identify(
     left_out = {host for host in running.intersection(records) if _is_left_out(records[host], in_batch=host in batch)}
     left_out |= {host for host in records if host not in batch and getattr(variables_of(host), "left_out", False)}
     observations = [record.observed for record in records.values() if record.observed] if left_out else []
-    # Host by host: members of several clusters may have the same ID.
+    # List the members host by host, because members of different clusters may have the same ID.
     listed = {member.name for observed in observations for member in listed_members([observed])}
     return tuple(
         _known_host(host, record, variables_of)
@@ -200,7 +205,7 @@ def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> Kn
 
 
 def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
-    """Convert the record of a host that was observed in the current batch."""
+    """Build the ``PlayHost`` for a host that was observed in the current batch."""
     result = record.result
     performance = result["server"].get("performance")
     return PlayHost(
@@ -217,9 +222,9 @@ def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
 
 
 def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
-    """A digest of the host's last failure that led to the ``rescue`` of a block; empty if there was none.
+    """Return a digest of the host's last failure that led to a ``rescue`` section, or an empty string without one.
 
-    ``ansible_play_hosts`` contains such a host as if it had not failed.
+    ``ansible_play_hosts`` does not show such a failure: it contains the host as if it had not failed.
     """
     result = host_variables.get("ansible_failed_result")
     return hashlib.sha256(json.dumps(result, default=str).encode()).hexdigest() if result else ""
@@ -228,11 +233,11 @@ def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
 def unread_variables(
     hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
 ) -> t.Iterator[str]:
-    """Files in ``group_vars`` and ``host_vars`` that look as if they applied to ``hosts``, but that Ansible does not
-    read.
+    """Yield the ``group_vars`` and ``host_vars`` entries that seem to be meant for ``hosts`` but that Ansible ignores.
 
-    Ansible reads them next to the inventory and next to the playbook with the play, not next to one that imports it.
-    Files for groups and hosts that other plays may use only count if they have variables of this collection.
+    Ansible reads these directories next to the inventory and next to the playbook that contains the play, but not next
+    to a playbook that imports that playbook. An entry whose name does not start with ``etcd`` may be meant for other
+    plays, so it only counts if it has variables of this collection.
 
     :param started: the playbooks on the command line.
     """
@@ -240,7 +245,7 @@ def unread_variables(
     beside_sources = [path if os.path.isdir(path) else os.path.dirname(path) for path in sources]
     searched = [variables["playbook_dir"], *beside_sources]
     playbooks = started if isinstance(started, (list, tuple)) else ()
-    # A playbook of a collection has no path, so it counts as one in the working directory.
+    # A playbook of a collection is named without a path, so it counts as being in the working directory.
     places = {os.path.realpath(os.path.dirname(os.path.abspath(playbook))) for playbook in playbooks}
     groups = [name for name, members in variables["groups"].items() if set(members) & set(hosts)]
     for directory_beside in sorted(places - {os.path.realpath(directory) for directory in searched}):
@@ -253,7 +258,7 @@ def unread_variables(
 
 
 def member_name(host: str, host_variables: t.Any) -> str:
-    """The ``etcd_name`` of a host that was not observed, from its inventory variables."""
+    """Return a host's ``etcd_name``, or its inventory name if the variable is unset or cannot be evaluated."""
     try:
         return str(host_variables.get("etcd_name", host))
     except AnsibleError:

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Refuse facts that replace the variables of the roles.
+"""Refuse facts that override the variables of the roles.
 
-Any module may return facts, also a module of another collection, and Ansible gives facts precedence over the inventory.
-A compromised host could otherwise choose the directory of the CA, or the files that the controller sends and writes.
+Any module may return facts, including a module of another collection, and Ansible gives facts precedence over the
+inventory. A compromised host could otherwise choose the CA directory, or the files that the controller sends and
+writes.
 """
 
 from __future__ import annotations
@@ -47,6 +48,7 @@ def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None
 
 
 def _is_role_variable(name: str) -> bool:
+    """Return whether a name is a documented or a private variable of one of the collection's roles."""
     if not name.startswith(_PUBLIC_PREFIXES):
         return name.startswith(_PRIVATE_PREFIXES)
     specification = (_ROLES / name.partition("_")[0] / "meta" / "argument_specs.yml").read_text(encoding="utf-8")

@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the collection keeps beside an inventory. Runs on the controller.
+"""Locate and move the directories that the collection keeps next to an inventory on the controller.
 
-    .etcd/pki/CLUSTER        certificate authorities
+    .etcd/pki/CLUSTER        CAs
     .etcd/backups/CLUSTER    copies of snapshots
 
-If a directory is given as inventory, Ansible reads everything in it as hosts, except for a few names such as those that
-begin with a dot. Earlier versions had ``pki`` and ``backups`` there. They stay in use, and are moved out of directories
-that Ansible reads.
+If a directory is given as the inventory, Ansible parses every file in it as an inventory, except for a few names such
+as hidden files. Earlier versions used the legacy paths ``pki`` and ``backups``, without ``.etcd``. Legacy directories
+stay in use, and are only moved if Ansible would parse them.
 """
 
 from __future__ import annotations
@@ -26,16 +26,17 @@ from .compat import ansible_setting, is_ignored_in_inventory
 
 HIDDEN = ".etcd"
 
-# A file in the directory that is moved. Any user who can read a directory could lock the directory itself.
+# The lock is a file in the directory that is moved, because any user who can read a directory could lock the directory
+# itself.
 _MOVE_LOCK = ".move.lock"
 _IGNORED_IN_GIT = ("*.db", "*.db.json", "*.db.ids", ".quorum.etcd-*")
 _FORMER = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)", re.DOTALL)
 
 
 def existing(path: str) -> str:
-    """The path, or its other one if only that exists.
+    """Return ``path``, or its legacy or hidden counterpart if only the counterpart exists.
 
-    Another run may be moving the directory to the hidden name: the first look is repeated.
+    ``path`` is checked twice, because another run may move the directory to its hidden name between the checks.
     """
     other = _other(path)
     return next((candidate for candidate in (path, other, path) if os.path.exists(candidate)), path)
@@ -43,17 +44,20 @@ def existing(path: str) -> str:
 
 @contextlib.contextmanager
 def unmoved(path: str) -> t.Iterator[str]:
-    """Yield the existing path, which no run moves meanwhile. Only a directory with its former name can be moved."""
+    """Yield the result of ``existing(path)``, and keep other runs from moving the directory during the context.
+
+    Only a directory at its legacy path can be moved, so only that directory is locked.
+    """
     with contextlib.ExitStack() as stack:
         if _inventory_of(path):
-            # Where a run cannot create the lock, there is no such directory, or the run cannot move it either.
+            # If the lock cannot be created, the legacy directory does not exist, or this user cannot move it either.
             with contextlib.suppress(OSError):
                 stack.enter_context(held(os.path.join(_other(path), _MOVE_LOCK)))
         yield existing(path)
 
 
 def ignore_snapshots_in_git(directory: str) -> None:
-    """Keep git from adding the snapshots in a directory. The file ``cluster.json`` beside them is to be committed.
+    """Add the snapshot patterns to a directory's ``.gitignore``. ``cluster.json`` is not ignored, and is committed.
 
     :raises OSError: ``.gitignore`` cannot be written.
     """
@@ -65,7 +69,10 @@ def ignore_snapshots_in_git(directory: str) -> None:
 
 
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
-    """Do the same for snapshots that an earlier release has copied, also for other clusters of the same name."""
+    """Write ``.gitignore`` in a backup directory and its numbered siblings, wherever snapshots already exist.
+
+    An earlier version may have copied snapshots there without that file. Write errors are ignored.
+    """
     pattern = glob.escape(existing(directory))
     for snapshot_directory in {
         os.path.dirname(path) for end in ("", "-*") for path in glob.glob(f"{pattern}{end}/*.db")
@@ -75,7 +82,11 @@ def ignore_earlier_snapshots_in_git(directory: str) -> None:
 
 
 def shared(paths: t.Sequence[str]) -> str:
-    """The directory of a cluster whose hosts are in several inventories; empty if their variables name others."""
+    """Choose one default directory for a cluster whose hosts come from inventories in different directories.
+
+    Return the first of the paths that exists, or else the first path. Return an empty string unless all paths are the
+    same directory below their ``.etcd``.
+    """
     names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_of(path)}
     if len(names) != 1 or not all(map(_inventory_of, paths)):
         return ""
@@ -83,17 +94,20 @@ def shared(paths: t.Sequence[str]) -> str:
 
 
 def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Return the inventories of this run, and those that other runs use by default."""
+    """Return the inventory sources of this run, and the configured default sources that other runs may use."""
     return (*(variables.get("ansible_inventory_sources") or ()), *ansible_setting("DEFAULT_HOST_LIST"))
 
 
 def keep_out(
     paths: t.Mapping[str, str], sources: t.Collection[str], *, check_mode: bool
 ) -> tuple[list[str], list[str]]:
-    """Keep what the collection writes out of the directories that Ansible reads as inventories.
+    """Move legacy directories that Ansible would parse as an inventory to their hidden paths.
 
-    :param paths: what is written, each with the variable that it comes from.
-    :returns: notes on directories that were moved, and warnings about what Ansible reads.
+    A path that the user has configured is never moved, and only causes a warning. Nothing is moved in check mode.
+
+    :param paths: the paths that the collection writes to, each with the name of its variable.
+    :param sources: the inventory sources.
+    :returns: notes about the moved directories, and warnings about paths that Ansible still parses.
     """
     notes, warnings = [], []
     for path, variable in paths.items():
@@ -114,7 +128,7 @@ def keep_out(
 
 
 def is_read(path: str, sources: t.Iterable[str]) -> bool:
-    """Whether Ansible reads the path as an inventory, since one of the ``sources`` is a directory that has it."""
+    """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``."""
     for source in map(os.path.abspath, filter(os.path.isdir, sources)):
         below = os.path.relpath(os.path.abspath(path), source).split(os.sep)
         if below[0] not in (os.pardir, os.curdir) and not any(map(is_ignored_in_inventory, below)):
@@ -123,9 +137,11 @@ def is_read(path: str, sources: t.Iterable[str]) -> bool:
 
 
 def _move(former: str, path: str) -> bool:
-    """Whether the directory was moved. Of several runs at once, one does it.
+    """Move a legacy directory to its hidden path, and return ``False`` if it no longer exists.
 
-    :raises OSError: it cannot be moved, or is a symbolic link to what others may use, too.
+    A lock ensures that only one of several concurrent runs moves the directory. Its parent is removed if that is empty.
+
+    :raises OSError: the directory cannot be moved, or is a symbolic link whose target others may use too.
     """
     parent = os.path.dirname(former)
     with contextlib.ExitStack() as stack:
@@ -138,13 +154,13 @@ def _move(former: str, path: str) -> bool:
             os.makedirs(os.path.dirname(path), mode=0o700, exist_ok=True)
             os.rename(former, path)
             remove_file(os.path.join(path, _MOVE_LOCK))
-        with contextlib.suppress(OSError):  # Ansible cannot read an empty directory, either
+        with contextlib.suppress(OSError):  # Ansible cannot parse an empty directory either
             os.rmdir(parent)
     return moves
 
 
 def _other(path: str) -> str:
-    """The former name of a hidden path, or the hidden one of a former name."""
+    """Convert a hidden path to its legacy path, or the reverse. Any other path is returned unchanged."""
     inventory = _inventory_of(path)
     if inventory:
         return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :])
@@ -153,5 +169,5 @@ def _other(path: str) -> str:
 
 
 def _inventory_of(path: str) -> str:
-    """The directory with the inventory, for a hidden path beside it; otherwise empty."""
+    """Return the part of a path before ``/.etcd/``, or an empty string if the path has no such component."""
     return path.rpartition(f"/{HIDDEN}/")[0]

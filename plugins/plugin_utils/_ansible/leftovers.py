@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names that show whether the run that made a temporary file has ended."""
+"""Mark temporary files with the ID of their process, so that later runs can find the leftovers of killed runs."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ import os
 import socket
 import typing as t
 
-# The end of the names of what a process on this machine makes for itself; its ID follows.
+# The suffix of temporary files that processes on this machine create. The process ID follows it.
 MARK = f".quorum.etcd-{socket.gethostname()}-"
 
 
 def mark_of(process: int) -> str:
-    """The end of the name of what is not needed once this process has ended."""
+    """Return the file name suffix that marks a file as temporary to the process with this ID on this machine."""
     return f"{MARK}{process}"
 
 
 def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
-    """The paths whose names end with the ID of a process that has ended."""
+    """Yield the paths whose names end with the mark of a process that no longer runs on this machine."""
     for path in paths:
         try:
             os.kill(int(path.rpartition(MARK)[2]), 0)
@@ -32,5 +32,5 @@ def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
 
 
 def abandoned_at(pattern: str) -> t.Iterator[str]:
-    """The abandoned paths on this machine. ``pattern`` is a glob for what stands before the mark."""
+    """Yield the local paths that match the glob ``pattern`` followed by the mark of a process that has ended."""
     return abandoned(glob.glob(f"{pattern}{glob.escape(MARK)}*"))

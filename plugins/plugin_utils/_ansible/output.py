@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Output of action plugins in addition to their results. Runs on the controller."""
+"""Print progress from action plugins, and build the commands that messages suggest."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .compat import prints_for_people
 
 
 def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
-    """What to type for a playbook with the inventories of this run, for the hosts in ``limit``."""
+    """Build the ``ansible-playbook`` command line for a playbook, with this run's inventories and optional limit."""
     sources = variables.get("ansible_inventory_sources") or ()
     inventories = [os.path.relpath(path) for path in sources if os.path.exists(path)]
     group = str(variables.get("etcd_inventory_group") or "etcd")
@@ -33,9 +33,11 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
 
 
 def show(text: str, *, secret: bool = False) -> None:
-    """Print text, unless the run's output is for programs, such as JSON. What is ``secret`` is in no log of Ansible's.
+    """Print text on the controller, unless the stdout callback produces machine-readable output such as JSON.
 
-    Only Ansible's default callback and those that extend it print for people. Others get the result only.
+    Only Ansible's default callback and its subclasses count as human-readable.
+
+    :param secret: whether to keep the text out of Ansible's log file.
     """
     if prints_for_people():
         Display().display(printable(text), screen_only=secret)

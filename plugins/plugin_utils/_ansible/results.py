@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Filter what a module returns. A host may be compromised, so its answer is data and never an instruction."""
+"""Filter module results. A host may be compromised, so its result is treated as data and never as an instruction."""
 
 from __future__ import annotations
 
@@ -28,17 +28,18 @@ _COMMON_KEYS = frozenset(
 )
 # AnsibleModule adds these to a result that has ``dest``.
 _FILE_KEYS = frozenset({"gid", "group", "mode", "owner", "secontext", "size", "state", "uid"})
-# The details of errors, which any module may return, and what modules tell their action plugins. See the architecture.
+# Error details, which any module may return, and the keys that modules return for their action plugins. See
+# docs/architecture.md.
 DETAIL_KEYS = frozenset(
     {
         *("challenge", "endpoint", "log", "missing", "reason", "remedy", "root", "temporary", "timeout"),
         *("copied", "needs", "wanted"),
     }
 )
-# ansible-core removes such keys from a host's answer, and then adds its own.
+# ansible-core removes such keys from a module's result, and then adds its own.
 _INTERNAL_PREFIX = "_ansible_"
 _INTERPRETER_FACT = "discovered_interpreter_python"
-# Besides these, the module setup returns no facts. Other names could be those of the inventory's variables.
+# The module setup returns only these facts. A fact with another name could override an inventory variable.
 _SETUP_FACT = re.compile(rf"ansible_|facter_|ohai_|(gather_subset|module_setup|{_INTERPRETER_FACT})\Z")
 
 Result = t.Dict[str, t.Any]
@@ -53,7 +54,7 @@ def allowed_keys(module: str) -> frozenset[str]:
 
 
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
-    """Return the documented part of a module's answer, with a warning if there was more."""
+    """Return only the documented keys of a module's result, with a warning added if other keys were dropped."""
     result = _keep(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:
         result["needs"] = _needed_release(result["needs"])
@@ -61,11 +62,15 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
 
 
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
-    """Return the answer of the module ``setup`` without facts that could replace variables."""
+    """Return the result of the module ``setup`` without the facts that could override variables."""
     return _keep(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
 
 
 def _keep(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
+    """Return a copy of a module's result with only the allowed ``keys``, and the facts that ``is_fact`` accepts.
+
+    A warning names everything that was dropped. Control characters in ``msg``, ``warnings`` and ``diff`` are escaped.
+    """
     result = {key: value for key, value in answer.items() if key in keys or key.startswith(_INTERNAL_PREFIX)}
     facts = answer.get("ansible_facts")
     facts = facts if isinstance(facts, dict) else {}
@@ -84,7 +89,7 @@ def _keep(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Call
 
 
 def escape_control_characters(value: t.Any) -> t.Any:
-    """Escape the characters that control a terminal in all strings of a value."""
+    """Return a value with terminal control characters escaped in its strings, including in lists and dictionaries."""
     if isinstance(value, str):
         return without_control_characters(value)
     if isinstance(value, dict):
@@ -93,6 +98,9 @@ def escape_control_characters(value: t.Any) -> t.Any:
 
 
 def _needed_release(needs: t.Any) -> Result:
-    """Return the release that a host asks for. The roles insert its version into the sources, and nothing else."""
+    """Reduce a module's ``needs`` to ``release`` and a valid ``version``, or to an empty dictionary if that fails.
+
+    The version must be validated because the roles insert it, and nothing else, into the download sources.
+    """
     version = Version.parse_or_none(str(needs.get("version"))) if isinstance(needs, dict) else None
     return {} if version is None else {"release": str(needs.get("release")), "version": str(version)}

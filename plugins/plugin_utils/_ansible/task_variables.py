@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables that a host has in a task, evaluated. Runs on the controller."""
+"""Evaluate the variables that a host has in a task, lazily and on the controller."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ from .compat import (
 )
 
 _WORD = re.compile(r"[A-Za-z_]\w*")
-# With these, a template may read variables that it does not name, or have another value each time. ``hostvars`` is not
-# among them, because it does not show the changes that an action makes to the variables of its task.
+# With these words, a template may read variables that it does not name, or give a different value each time.
+# ``hostvars`` is not listed, because it does not reflect the changes that an action makes to its task's variables.
 _UNSTEADY = frozenset({"vars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
 # The beginning of a call of a lookup that reads no variables, and that gives the same result for the same arguments.
 _SELF_CONTAINED_LOOKUP = re.compile(
@@ -42,9 +42,10 @@ _SELF_CONTAINED_LOOKUP = re.compile(
 
 
 class TaskVariables(t.Mapping[str, t.Any]):
-    """The variables of a host in a task. Each is evaluated once, when it is read; ``raw`` has them as they were set.
+    """A mapping of a host's variables in a task, which templates each variable once, when it is first read.
 
-    An omitted variable counts as missing.
+    ``raw`` has the values before templating. A variable that evaluates to ``omit`` counts as missing. ``conditions``
+    are the ``when`` conditions around the role, and ``values`` are results that are already known.
     """
 
     def __init__(
@@ -56,7 +57,8 @@ class TaskVariables(t.Mapping[str, t.Any]):
     ) -> None:
         self.raw = raw
         self._values = dict(values or {})
-        # Otherwise Ansible evaluates a variable again for each one that uses it.
+        # Give the templar the evaluated values. Otherwise Ansible evaluates a variable again for each template that
+        # uses it.
         self._known = {**raw, **self._values}
         self._templar = copy_templar(templar, self._known)
         self._conditions = conditions
@@ -75,7 +77,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return len(self.raw)
 
     def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
-        """Return the variables with these changes. Only a variable that may depend on a change is evaluated again."""
+        """Return a copy with these variables overridden. Cached values are kept unless they may depend on a change."""
         raw = {**self.raw, **changes}
         reasons = _UNSTEADY.union(changes)
         kept = {name: value for name, value in self._values.items() if not _reads(name, raw, reasons)}
@@ -83,10 +85,15 @@ class TaskVariables(t.Mapping[str, t.Any]):
 
     @property
     def left_out(self) -> bool:
-        """Whether a condition around the role is false because of the inventory, whatever happens in a run."""
+        """Whether inventory variables alone make a ``when`` condition around the role false for this host."""
         return any(map(self._is_false, self._conditions))
 
     def _is_false(self, condition: t.Any) -> bool:
+        """Return whether a ``when`` condition is certainly false.
+
+        A condition that fails to evaluate, or that uses undefined variables, ``ansible_*`` variables or the role's
+        private variables, does not count as false.
+        """
         needed = _needed_by(f"{{{{ 1 if {condition} else '' }}}}")
         if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
             with contextlib.suppress(AnsibleError):
@@ -95,7 +102,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
 
 
 def _reads(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
-    """Whether a variable is, or may read, one of these, also by way of others."""
+    """Return whether a variable is in ``reasons``, or its templates use such a word, directly or indirectly."""
     return name in reasons or any(
         not reasons.isdisjoint(words_of(template)) for template in templates_behind([name], variables)
     )
@@ -126,7 +133,7 @@ def words_of(template: str) -> tuple[str, ...]:
 
 
 def templates_in(value: t.Any) -> t.Iterator[str]:
-    """The templates in a variable as it was set."""
+    """Yield all strings with Jinja syntax in a raw value, including in nested lists and dictionaries."""
     if isinstance(value, str):
         if "{{" in value or "{%" in value:
             yield value
@@ -141,13 +148,14 @@ def spec_of(
     unset_version: t.Callable[[t.Mapping[str, t.Any]], str],
     only: t.Container[str] = MemberSpec.__dataclass_fields__,
 ) -> dict[str, t.Any]:
-    """The parsed values of a host's variables, by the fields of ``MemberSpec``.
+    """Evaluate and parse a host's variables, and return the values keyed by the fields of ``MemberSpec``.
 
-    ``computed`` are the names of variables that are not called as their fields. Secrets are masked, since results
-    contain it.
+    Secrets are masked, because the values become part of task results.
 
-    If the version is not set, ``unset_version`` gets the fields so far and returns it; the remaining variables are
-    evaluated with it.
+    :param computed: variable names, by field, that override the usual ``etcd_*`` names.
+    :param unset_version: returns the version to use if none is set, given the fields so far. The remaining variables
+        are evaluated with that version.
+    :param only: the fields to evaluate.
     """
     fields: dict[str, t.Any] = {}
     for field, name in variables_of_fields(computed).items():
@@ -155,35 +163,39 @@ def spec_of(
             continue
         if field == "version" and not variables.get(name):
             variables = variables.changed({name: unset_version(fields)})
-        with contextlib.suppress(KeyError):  # it is omitted
+        with contextlib.suppress(KeyError):  # the value is ``omit``
             fields[field] = parsed(field, without_secrets(field, variables[name]))
     return fields
 
 
 def value_of(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The value of a variable, by its name; empty if it is omitted."""
+    """Template a variable, and return ``{name: value}``, or an empty dictionary if it evaluates to ``omit``."""
     evaluated: dict[str, t.Any] = templar.template({name: variables[name]})
     # Before ansible-core 2.19, an omitted value is a string.
     return _without(variables["omit"], evaluated) if "omit" in variables else evaluated
 
 
 def _without(omitted: t.Any, value: t.Any) -> t.Any:
+    """Recursively remove the ``omitted`` placeholder from lists and dictionaries, and decrypt vaulted strings."""
     if isinstance(value, dict):
         return {key: _without(omitted, item) for key, item in value.items() if item != omitted}
     if isinstance(value, list):
         return [_without(omitted, item) for item in value if item != omitted]
-    # Before ansible-core 2.19, values from a vault in dictionaries and lists are no text.
+    # Before ansible-core 2.19, vaulted values inside dictionaries and lists are not strings.
     return as_data(str(value)) if is_vaulted(value) else value
 
 
 @functools.lru_cache(maxsize=None)
 def _needed_by(template: str) -> frozenset[str]:
-    """The names of the variables that a template reads."""
+    """Parse a template, and return the names of the variables that it reads directly."""
     return frozenset(meta.find_undeclared_variables(Environment(autoescape=True).parse(template)))
 
 
 def refuse_free(task: t.Any) -> None:
-    """:raises Refused: with the play's strategy, hosts do not wait for each other."""
+    """Check that the play uses a strategy in which hosts wait for each other, such as ``linear``.
+
+    :raises Refused: the strategy is ``free`` or any other that is not known to be linear.
+    """
     strategy = play_strategy(task)
     if strategy.rpartition(".")[2] not in ("linear", "debug", "mitogen_linear"):
         configured, origin = setting_with_origin("DEFAULT_STRATEGY")
@@ -193,9 +205,9 @@ def refuse_free(task: t.Any) -> None:
 
 
 def variables_in(task: t.Any, templar: Templar, hostvars: t.Any) -> t.Callable[[str], TaskVariables]:
-    """Returns a function for the variables that any host has in ``task``.
+    """Return a caching function that maps a host's name to its ``TaskVariables`` in ``task``.
 
-    ``hostvars`` lacks those of the play and of the role, which may well set the name of the cluster.
+    ``hostvars`` is not enough: it lacks the variables of the play and the role, which may set the cluster's name.
     """
     conditions = [*task.when, *(condition for include in enclosing_includes(task) for condition in include.when)]
 

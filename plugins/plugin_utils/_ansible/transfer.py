@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Modules that take a large file from the controller, or give it one.
+"""Define base classes for action plugins that transfer large files between the controller and a host.
 
 Files pass through a temporary directory of the connecting user, which the module reads and writes as root. If a run is
-killed, the next one from the same machine removes what is left of them: it may be a whole database.
+killed, the next run from the same controller removes the leftover files, which may include a whole database.
 """
 
 from __future__ import annotations
@@ -38,13 +38,13 @@ from .inventory_dir import ignore_snapshots_in_git
 from .leftovers import MARK, abandoned, abandoned_at, mark_of
 from .output import show
 
-_REPORT = 30.0  # seconds after which a run shows how far something is
+_REPORT = 30.0  # how often a long operation shows its progress
 _SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
 _ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
 
 
 class _PlacingAction(Action):
-    """An action plugin with a directory on the host."""
+    """An action plugin that can create a temporary directory on the host."""
 
     @property
     def _remote(self) -> RemoteFiles:
@@ -52,13 +52,13 @@ class _PlacingAction(Action):
 
     @contextlib.contextmanager
     def _place(self) -> t.Iterator[str]:
-        """Create a temporary directory for files on the host."""
+        """Yield a temporary directory on the host, after removing the leftover directories of killed runs."""
         with self._remote.temporary_directory() as directory:
             self._sweep(directory)
             yield directory
 
     def _sweep(self, directory: str) -> None:
-        """Mark this directory, and remove those of runs that were killed."""
+        """Mark a remote directory with this process's ID, and remove sibling directories whose processes have ended."""
         quote = shlex.quote
         mark = quote(os.path.join(directory, mark_of(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
@@ -80,11 +80,11 @@ class TransferringAction(_PlacingAction):
         upload: t.Mapping[str, str] | None = None,
         fetch: t.Mapping[str, str] | None = None,
     ) -> dict[str, t.Any]:
-        """Run a module.
+        """Upload files to the host, run a module, download the files that it produces, and return its result.
 
-        :param upload: options that name a file on the host, with the file on the controller to copy there.
-        :param fetch: options that name a directory into which the module copies files, with the directory on the
-            controller for them. The module returns their names in ``copied``.
+        :param upload: maps a module option to a controller file. The option receives the path of the uploaded copy.
+        :param fetch: maps a module option to a controller directory. The option receives a temporary directory on the
+            host, and the files that the module lists in ``copied`` are downloaded from there.
         """
         if not upload and not fetch:
             return self.call(module, dict(options), variables)
@@ -109,7 +109,7 @@ class TransferringAction(_PlacingAction):
                 self._remote.let_module_write(remote_directory)
             all_options.update(dict.fromkeys(fetch or (), remote_directory))
             result = self.call(module, all_options, variables)
-            for option, path in (upload or {}).items():  # an error names the file that the user knows
+            for option, path in (upload or {}).items():  # show the controller's path in errors, not the temporary copy
                 if result.get("failed"):
                     result["msg"] = str(result.get("msg")).replace(all_options[option], path)
             for directory in (fetch or {}).values():
@@ -117,7 +117,7 @@ class TransferringAction(_PlacingAction):
             return result
 
     def _free(self, directory: str) -> float:
-        """How many bytes are free on the disk of a directory on the host."""
+        """Return the free bytes on the file system of a directory on the host, or infinity if that is unknown."""
         listing = self._remote.run(f"df -Pk {shlex.quote(directory)}")
         free = re.search(r"(\d+) +\d+% ", listing)
         return 1024.0 * int(free[1]) if free else math.inf
@@ -152,18 +152,21 @@ class TransferringAction(_PlacingAction):
 
 
 class CopyingAction(_PlacingAction):
-    """Runs ``module``, and copies sources from the controller to the host if needed. See ``_install.desired``."""
+    """An action plugin that runs ``module``, and uploads a source from the controller when the module asks for it.
+
+    See ``_install.desired`` for the module's side.
+    """
 
     module: str
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Run the module until it needs no more files of the controller."""
+        """Run the module repeatedly, uploading each controller file that it asks for, and return its final result."""
         remaining = [str(source) for source in TYPES["list"](options.get("sources") or [])]
         temporary, copy, source = "", "", ""
         with contextlib.ExitStack() as stack:
             while True:
                 result = self._call_long(options, variables)
-                if copy and result.get("failed"):  # an error names the source that the user knows
+                if copy and result.get("failed"):  # show the configured source in errors, not the temporary copy
                     result["msg"] = str(result.get("msg")).replace(copy, source)
                 wanted = result.pop("wanted", None)
                 if not wanted:
@@ -185,7 +188,7 @@ class CopyingAction(_PlacingAction):
                     return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
 
     def _call_long(self, options: Result, variables: Result) -> Result:
-        """The result of the module. Until there is one, show how far it is."""
+        """Run the module, poll its background job while showing its progress, and return the final result."""
         began = time.monotonic()
         job: dict[str, str] = {}
         while True:
@@ -197,7 +200,7 @@ class CopyingAction(_PlacingAction):
             show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
 
     def _copy(self, path: str, temporary: str) -> str:
-        """Copy a file to the host, with the checksums beside it. Returns its URL there."""
+        """Upload a file, and the checksum file next to it if there is one, and return the copy's ``file://`` URL."""
         sums = os.path.join(os.path.dirname(path), SUMS)
         copied = [self._remote.upload(file, temporary) for file in ((path, sums) if os.path.exists(sums) else (path,))]
         self._remote.let_module_read([temporary, *copied])
@@ -206,7 +209,11 @@ class CopyingAction(_PlacingAction):
 
 @contextlib.contextmanager
 def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
-    """Show now and then how far the block is: how many bytes it has copied."""
+    """Show the progress of a copy every 30 seconds from a background thread, for the duration of the context.
+
+    :param size: returns the number of bytes copied so far.
+    :param text: the message, with ``{}`` in place of the size.
+    """
     is_over = threading.Event()
 
     def tell() -> None:
@@ -224,7 +231,7 @@ def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
 
 
 def _read_until(path: str) -> int:
-    """How much of a file this process, or one that it has started, has read."""
+    """Return the highest offset at which this process or a descendant has a file open, or 0 if none has it open."""
     places = [place for pid in (os.getpid(), *below(os.getpid())) for place in glob.glob(f"/proc/{pid}/fd/*")]
     infos = [
         read_text(place.replace("/fd/", "/fdinfo/"))
@@ -235,7 +242,7 @@ def _read_until(path: str) -> int:
 
 
 def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
-    """Return which of the task's sources a host asks for.
+    """Return the index in ``sources`` of the controller file that a host asks for.
 
     :raises Refused: the host asks for something that the task has not offered from the controller.
     """
@@ -247,7 +254,10 @@ def _position_of_wanted(wanted: t.Any, sources: t.Sequence[str]) -> int:
 
 
 def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the names that a release's archive may have in a directory. The host only says its architecture."""
+    """Return the relative paths that a release archive may have in a source directory.
+
+    Only the architecture is taken from the host's request. The list is empty if that or the version is invalid.
+    """
     architecture = _ARCHITECTURE.search(str(next(iter(wanted.get("names") or ()), "")))
     version = Version.parse_or_none(str(options.get("version")))
     if architecture is None or version is None:
@@ -257,5 +267,5 @@ def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]
 
 
 def _file_of(path: str, names: t.Iterable[str]) -> str:
-    """The file at ``place``, or the first of these that exists in that directory; empty if there is none."""
+    """Return ``path`` if it is a file, or else the first of ``names`` that is a file in it, or an empty string."""
     return next(filter(os.path.isfile, [path, *(os.path.join(path, name) for name in names)]), "")

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find and record the directories next to an inventory that belong to a cluster. Runs on the controller.
+"""Find and record which directories next to an inventory belong to a cluster.
 
 Most clusters are called ``etcd``, even if ``prod.yml`` and ``staging.yml`` share a directory. So ``cluster.json``
 records the owner of a directory, and a cluster whose name is taken gets a sibling, such as ``.etcd/pki/etcd-2``. A
 directory that the user has chosen belongs to all clusters for which it was chosen.
 
-This file reads and writes the records. The decisions are in ``_controller_state/ownership_evidence``.
+This module reads and writes the records on the controller. ``ownership_evidence`` makes the decisions.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ OWNER = "cluster.json"
 def owner_of(directory: str) -> NamedCluster | None:
     """Return the recorded owner of a directory, or ``None`` if there is no record.
 
-    :raises InvalidInput: the file is damaged, as by a merge.
+    :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
     path = os.path.join(existing(directory), OWNER)
     text = read_text(path)
@@ -86,14 +86,16 @@ def own_directory(
 ) -> tuple[str, str]:
     """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
 
-    The second value is ``path`` if that belongs to another cluster but has this cluster's CA, and otherwise empty.
+    The second value is ``path`` if that directory belongs to another cluster but has this cluster's CA, and is
+    otherwise empty. A ``path`` that is not a default directory is always the cluster's. Nothing is created.
 
-    :param accepts: whether the members accept the CA in a directory, and have a certificate from it.
-    :param restored: whose snapshot the cluster gets, if its machines are new.
-    :param is_used: whether a run has created CAs in a directory.
-    :param asks: whether to refuse what cannot be decided. Otherwise, the directory counts as the cluster's.
-    :param signs: whether the directory's keys will sign for the hosts. Their reports alone are then not enough.
-    :raises InvalidInput: it cannot be decided whose a directory is.
+    :param accepts: returns whether the members trust the CA in a directory, and have a certificate from that CA.
+    :param restored: the cluster whose snapshot is being restored, if the machines are new.
+    :param is_used: returns whether a run has created CAs in a directory.
+    :param asks: whether to raise an error if the owner is uncertain. Otherwise, the directory counts as the cluster's.
+    :param signs: whether the directory's keys will sign certificates for the hosts. What the hosts report is then not
+        enough evidence.
+    :raises InvalidInput: the owner of a directory is uncertain.
     """
     if not is_default(path, cluster):
         return path, ""
@@ -114,9 +116,10 @@ def free_directory(path: str) -> str:
 
 
 def is_original(directory: str) -> bool | None:
-    """Return whether a directory is where runs have used it; ``False`` for a copy whose original still exists.
+    """Return whether a directory is still at the path where runs have used it, or ``None`` if that is unknown.
 
-    ``etcdctl.env`` next to the CAs has the original path. Clones of a repository do not have that file.
+    The result is ``False`` for a copy whose original still exists. The original path comes from ``etcdctl.env`` next to
+    the CAs, which clones of a repository do not have.
     """
     parent, name = os.path.split(directory)
     own = existing(os.path.join(os.path.dirname(parent), "pki", name))
@@ -126,7 +129,7 @@ def is_original(directory: str) -> bool | None:
 
 
 def _etcdctl_variables(directory: str) -> dict[str, str]:
-    """Read ``etcdctl.env`` in a directory with CAs."""
+    """Return the variables in a CA directory's ``etcdctl.env``. A missing or malformed file has no variables."""
     with contextlib.suppress(ValueError):
         words = shlex.split(read_text(os.path.join(existing(directory), "etcdctl.env")))
         return dict(word.split("=", 1) for word in words if "=" in word)
@@ -134,9 +137,10 @@ def _etcdctl_variables(directory: str) -> dict[str, str]:
 
 
 def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
-    """Return the directory that a play means by ``path``: the directory whose owner has hosts in the inventory.
+    """Resolve a default CA directory to the sibling whose recorded owner has hosts in the play's inventory.
 
-    Clusters on the same machines are told apart by their inventory files. A numbered path is unambiguous.
+    Clusters on the same machines are distinguished by their inventory files. ``path`` itself is returned if it is
+    numbered, is not a default directory, or has no sibling for a cluster of the same name.
 
     :raises InvalidInput: the path can mean several clusters.
     """
@@ -156,10 +160,13 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 
 
 def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
-    """Return the directory for copies of a cluster's snapshots. If possible, it is named like the CA directory.
+    """Return the controller directory for copies of a cluster's snapshots, given the configured ``path``.
 
-    :param reads: whether to read copies: until the cluster has a directory, the copies are in ``path``. In another
-        cluster's directory, only the ID tells the copies apart.
+    If possible, the directory has the same name as the CA directory, such as ``etcd-2``.
+
+    :param authorities: the cluster's CA directory.
+    :param reads: whether the caller only reads copies. Until the cluster has its own directory, its copies are in
+        ``path``. If ``path`` belongs to another cluster, only the cluster ID distinguishes the copies.
     """
     own = path
     if is_default(path, cluster) and is_default(authorities, cluster):
@@ -172,14 +179,14 @@ def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: boo
 
 
 def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
-    """Return whether only the hosts' reports tie a cluster to a default directory for copies."""
+    """Return whether only the hosts' reports, and not the inventory, tie a cluster to a default backup directory."""
     return f"/{HIDDEN}/backups/" in directory and is_unsupported_claim(cluster, read_directory(directory))
 
 
 def with_former_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
-    """Add the IDs recorded in the cluster's directory, if the hosts report no ID because they have lost all data.
+    """Return the cluster with the IDs recorded in its directory, if its hosts have lost all data and report no ID.
 
-    Hosts with data report their former IDs themselves. Any other recorded ID belongs to a destroyed predecessor.
+    Hosts with data report their previous IDs themselves. Any other recorded ID belongs to a destroyed predecessor.
     """
     recorded = Directory(directory) if cluster.ids else read_directory(directory)
     is_own = compare_with_owner(cluster, recorded).verdict is Verdict.OWN
@@ -188,9 +195,11 @@ def with_former_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
 
 
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
-    """Record the cluster as the owner of its directory. A read-only directory is skipped: no cluster can claim it.
+    """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
 
-    :param complete: whether all members were observed. If not, an existing record stays.
+    Do nothing if the user has chosen the directory, or if it is read-only, in which case no cluster can claim it.
+
+    :param complete: whether all members were observed. If not, an existing record is left unchanged.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
     """
     present = owner_of(path)
@@ -204,7 +213,10 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
 
 
 def give(path: str, cluster: NamedCluster) -> None:
-    """Record the cluster as a directory's owner, replacing any other owner, and remove its records from siblings."""
+    """Record the cluster as the owner of a default directory, even if the directory has another owner.
+
+    Also delete the cluster's records from sibling directories. Do nothing if ``path`` is not a default directory.
+    """
     if not is_default(path, cluster):
         return
     for sibling in [read_directory(each) for each in _with_siblings(path)]:
@@ -220,9 +232,9 @@ def give(path: str, cluster: NamedCluster) -> None:
 
 @contextlib.contextmanager
 def _changing(path: str) -> t.Iterator[str]:
-    """Create a directory, and lock it against other runs.
+    """Create a directory if needed, and yield its current path while it is locked against other runs.
 
-    :raises OSError: it cannot be written.
+    :raises OSError: the directory cannot be written.
     """
     with unmoved(path) as directory:
         os.makedirs(directory, mode=0o700, exist_ok=True)
@@ -231,17 +243,18 @@ def _changing(path: str) -> t.Iterator[str]:
 
 
 def claim_copies(path: str, cluster: NamedCluster) -> None:
-    """Claim the directory for copies, and move the cluster's snapshots there from the shared default directory."""
+    """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory."""
     claim(path, cluster)
     default = os.path.join(os.path.dirname(path), cluster.cluster)
     if not is_default(path, cluster) or path == default:
         return
-    # A host can report any ID, also that of the cluster that owns the other directory.
+    # A host can report any ID, including the ID of the cluster that owns the default directory.
     own_ids = set(cluster.ids).difference((owner_of(default) or NamedCluster()).ids)
     for snapshot in snapshots(existing(default)):
         if snapshot.cluster_id in own_ids:
             target = os.path.join(path, os.path.basename(snapshot.path))
-            shutil.copy2(f"{snapshot.path}.json", f"{target}.json")  # only both together count
+            # Copy the metadata first, because a snapshot only counts together with its metadata.
+            shutil.copy2(f"{snapshot.path}.json", f"{target}.json")
             os.replace(snapshot.path, target)
             os.unlink(f"{snapshot.path}.json")
 
@@ -260,7 +273,10 @@ def _with_siblings(path: str) -> list[str]:
 
 
 def _updated(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
-    """Add the recorded IDs and inventory files to a cluster, unless the record is that of a predecessor."""
+    """Return the cluster with the IDs and inventory files of the ``present`` record added.
+
+    If there is no record, or the record belongs to a predecessor, return the cluster unchanged.
+    """
     if present is None or not cluster.is_same(present):
         return cluster
     inventories = tuple(sorted({*cluster.inventories, *present.inventories}))
@@ -274,6 +290,10 @@ def is_default(path: str, cluster: NamedCluster) -> bool:
 
 
 def _undecided(cluster: NamedCluster, directory: str, owner: NamedCluster | None, free: str) -> InvalidInput:
+    """Build the error that asks the user whether the CAs in ``directory`` belong to this cluster.
+
+    :param free: an unused directory to suggest for new CAs.
+    """
     whose = f"a cluster with {owner}" if owner else "a cluster that an earlier version has set up"
     refusal = {
         "code": "variable-invalid",

@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which directory next to an inventory belongs to a cluster. Pure; ``ownership`` does the I/O.
+"""Decide which directory next to an inventory belongs to a cluster.
 
 A wrong answer is harmful either way: whoever has a cluster's CA can use the cluster, and a cluster with a new CA
 rejects its applications. So the answer may be "unknown", and the user then decides.
 
-``Evidence`` lists what can be known about a directory. ``choose_directory`` applies that list to all directories.
+``Evidence`` lists what can be known about a directory. ``choose_directory`` applies that list to all directories. This
+module does no I/O; the module ``ownership`` reads and writes the files.
 """
 
 from __future__ import annotations
@@ -22,9 +23,9 @@ from ...module_utils._core.identity import Identity
 
 @dataclasses.dataclass(frozen=True)
 class NamedCluster(Identity):
-    """A cluster with its name, and the names of the inventory files that have its hosts.
+    """A cluster's identity, with its name and the names of the inventory files that list its hosts.
 
-    ``configured`` are the ``addresses`` that come from the inventory and not from hosts. They are not recorded.
+    :ivar configured: the ``addresses`` that come from the inventory and not from the hosts. This field is not recorded.
     """
 
     cluster: str = ""
@@ -36,7 +37,7 @@ class NamedCluster(Identity):
 
     @property
     def inventory_addresses(self) -> tuple[str, ...]:
-        """Return the addresses that no host can influence, or all addresses if the inventory has none."""
+        """The addresses that no host can influence, or all addresses if the inventory provides no address."""
         return self.configured or self.addresses
 
     def shares_id(self, other: NamedCluster) -> bool:
@@ -117,7 +118,7 @@ class Evidence(enum.Enum):
 
 
 class Choice(t.NamedTuple):
-    """A directory, and the evidence about whose it is."""
+    """A directory, and the evidence about its owner."""
 
     directory: Directory
     evidence: Evidence
@@ -143,6 +144,7 @@ def choose_directory(
     most_ties = max(count_ties(cluster, directory) for directory in directories)
 
     def is_credible(directory: Directory) -> bool:
+        """Return whether the inventory supports the hosts' claim to a directory well enough to believe it."""
         # Hosts can report any ID, address or CA file, so they only choose among the directories with the most ties.
         # Without any tie, hosts get a signature only from a CA that has already issued their certificates.
         if count_ties(cluster, directory) < most_ties:
@@ -172,9 +174,9 @@ def choose_directory(
 
 
 def count_ties(cluster: NamedCluster, directory: Directory) -> int:
-    """Count what the inventory itself has in common with a directory's owner: an address, and the inventory file.
+    """Count what the inventory has in common with a directory's owner: 1 for an address, plus 1 for the inventory file.
 
-    The file counts together with the cluster's name, and not in a copy of the project.
+    The inventory file only counts if the cluster's name also matches, and the directory is not a copy of the original.
     """
     owner = directory.owner
     if owner is None:
@@ -223,14 +225,17 @@ def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:
 
 
 def is_from_version_1_0(snapshot: Identity) -> bool:
-    """Return whether a snapshot is from the version that recorded a cluster ID, but no addresses."""
+    """Return whether a snapshot is from version 1.0 of the collection, which recorded an ID but no addresses."""
     return bool(snapshot.ids) and not snapshot.addresses
 
 
 def _reported_directories(
     cluster: NamedCluster, directories: t.Sequence[Directory], accepts: t.Callable[[str], bool]
 ) -> t.Iterator[Choice]:
-    """Yield the directories that the hosts identify, first by cluster ID and then by CA. The name may have changed."""
+    """Yield the directories that match what the hosts report, first by cluster ID and then by CA.
+
+    The cluster's name is ignored, because it may have changed.
+    """
     for directory in directories:
         if compare_with_owner(cluster, directory) is Evidence.SAME_ID:
             yield Choice(directory, Evidence.SAME_ID)
@@ -242,7 +247,11 @@ def _reported_directories(
 def _weigh_recorded(
     cluster: NamedCluster, directory: Directory, owner: NamedCluster, restored: Identity | None
 ) -> Evidence:
-    """Return the evidence about a directory with a record. A restored cluster replaces the snapshot's cluster."""
+    """Return the evidence about whether a directory with a recorded owner belongs to the cluster.
+
+    If the comparison with the owner does not confirm that, the snapshot being restored decides, because a restored
+    cluster replaces the cluster that the snapshot came from.
+    """
     evidence = compare_with_owner(cluster, directory)
     if restored is None or evidence.verdict is Verdict.OWN:
         return evidence
@@ -259,7 +268,7 @@ def _weigh_recorded(
 def _weigh_unrecorded(
     cluster: NamedCluster, directory: Directory, restored: Identity | None, *, is_used: bool
 ) -> Evidence:
-    """Return the evidence about a default directory without a record."""
+    """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster."""
 
     def has_endpoint(addresses: t.Iterable[str]) -> bool:
         return _overlap(directory.endpoint_hosts, map(host_of, addresses))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The timer that takes snapshots on each member's host. Pure."""
+"""Validate the backup variables, and render the systemd units that take snapshots and archive the WAL on each host."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from .unit import is_temporary, unit_text
 from .variables import MemberSpec
 
 _HOUR, _DAY = 3600, 86400
-_LATEST = 600  # seconds
-# What restic needs, each in one of these ways.
+_LATEST = 600  # The longest delay of a cluster's snapshots after the start of a period.
+# restic needs one variable from each of these groups.
 _REPOSITORY = (
     ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"),
     ("RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"),
@@ -31,7 +31,7 @@ _REPOSITORY = (
 
 
 def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Validate the variables for backups."""
+    """Yield the errors in a host's ``etcd_backup_*`` variables."""
     schedule_errors = check_schedule(spec.backup_every, spec.backup_log_every, spec.backup_keep, spec.backup_dir)
     for error in (*schedule_errors, *check_repository(spec.backup_restic)):
         yield dataclasses.replace(error, subject=f"etcd_backup_{error.subject}")
@@ -40,7 +40,13 @@ def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
-    """Validate the variables of restic that are set, if any. The subject is ``restic``."""
+    """Yield an error if restic's environment variables lack a repository, and an error if they lack a password.
+
+    The subject of the errors is ``restic``.
+
+    :param names: the names of the variables that are set. If there are no names, restic is not used and nothing is
+        wrong.
+    """
     for needed in _REPOSITORY if names else ():
         if not set(needed).intersection(names):
             text = f"has no {needed[0]}, so nothing would be stored there."
@@ -48,7 +54,7 @@ def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
 
 
 def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[ValidationError]:
-    """Find timers of other tools that would have to be overwritten."""
+    """Yield an error for each host where scheduled backups would overwrite the units of another tool."""
     for spec in specs:
         backup = observed[spec.host].backup
         if spec.backup_every and backup is not None and backup.foreign_units:
@@ -58,10 +64,12 @@ def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, Observe
 
 
 def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.Iterator[ValidationError]:
-    """Validate when backups are taken, and where they are. The subjects are ``every``, ``log_every``, ``keep`` and
-    ``dir``.
+    """Yield the errors in a backup schedule: its intervals, its retention and its directory.
+
+    The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``. An empty ``every`` means that no
+    backups are scheduled, so the other values may be empty too.
     """
-    # Modules expand the beginning, the unit does not.
+    # Modules expand a leading ~ or $VARIABLE, but the unit of a scheduled backup does not.
     if directory and not directory.startswith(("/",) if every else ("/", "~", "$")):
         yield ValidationError("dir", f"{directory!r} is not an absolute path.", "Set it to a directory on the hosts.")
     lengths = {"every": every, "keep": keep, "log_every": "" if is_off(log_every) else log_every}
@@ -86,10 +94,10 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
 
 
 def calendar(every: int, offset: int = 0) -> str:
-    """The beginnings of all periods for systemd's ``OnCalendar=``, ``offset`` seconds later; empty if that cannot
-    express them.
+    """Return a systemd ``OnCalendar=`` expression that fires every ``every`` seconds, delayed by ``offset`` seconds.
 
-    They are the same on every host, whatever its time zone.
+    The expression uses UTC, so all hosts fire at the same time. Return an empty string unless the interval divides an
+    hour, or is a number of hours that divides a day.
     """
     minutes, seconds = divmod(offset, 60)
     if every < _HOUR and _HOUR % every == 0:
@@ -102,12 +110,16 @@ def calendar(every: int, offset: int = 0) -> str:
 
 
 def _offset(cluster: str, every: int) -> int:
-    """Clusters that share a repository or a disk do not begin at the same time."""
+    """Return the seconds by which a cluster's snapshots are delayed, derived from a hash of the cluster's name.
+
+    The delay keeps clusters that share a repository or a disk from starting at the same time. It is less than a quarter
+    of the interval ``every``, and less than ten minutes.
+    """
     return int(hashlib.sha256(cluster.encode()).hexdigest(), 16) % min(every // 4, _LATEST)
 
 
 def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The ``options`` of ``schedule`` for a host with these variables."""
+    """Build the ``options`` argument of ``schedule`` from the fields of a host's ``MemberSpec``."""
     names = {"directory": "backup_dir", "metrics": "backup_metrics_dir"}
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
@@ -115,17 +127,19 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: object) -> dict[str, t.Any]:
-    """The ``environment`` among the options of ``schedule``."""
+    """Build the ``environment`` option of ``schedule``: restic's variables, and etcdctl's login if there is a user."""
     return {**restic, **({"ETCDCTL_USER": user, "ETCDCTL_PASSWORD": password} if user else {})}
 
 
 def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """The files of the timer, and of the service that archives the log, without their program; none if no backups are
-    to be taken or the variables are not valid.
+    """Render the files for scheduled backups, or return an empty dictionary if the schedule is off or invalid.
+
+    The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
+    host tool that the units run is not included.
 
     :param options: ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
-        ``metrics``. A ``server`` that the role has not set up has its ``data_dir``, ``wal_dir``, ``programs`` and
-        ``connection``. The ``environment`` has variables with secrets, of etcdctl and restic.
+        ``metrics``. For an unmanaged server, ``server`` has its ``data_dir``, ``wal_dir``, ``programs`` and
+        ``connection``. ``environment`` has the secret environment variables of etcdctl and restic.
     """
     try:
         every, keep = seconds_of(str(options["every"])), seconds_of(str(options["keep"]))
@@ -137,7 +151,7 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     offset = _offset(str(options["cluster"]), every)
     names = {name: str(options[name]) for name in ("cluster", "service", "config_dir")}
     names["cluster"] = names["cluster"].replace("%", "%%")
-    # The program needs text, and the name of a cluster may be a number.
+    # The host tool expects strings, but YAML may have made a number of the cluster's name.
     texts = ("cluster", "service", "config_dir", "directory", "metrics")
     config: dict[str, t.Any] = {name: str(options[name] or "") for name in texts}
     server = options.get("server") or {}
@@ -174,12 +188,12 @@ def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, s
 
 
 def _quote(path: str) -> str:
-    """Quote a path as one word of a directive."""
+    """Quote and escape a path as one word of a systemd directive."""
     for special, escaped in (("\\", "\\\\"), ('"', '\\"'), ("%", "%%"), ("\n", "\\n")):
         path = path.replace(special, escaped)
     return f'"{path}"'
 
 
 def digest(files: t.Mapping[str, str]) -> str:
-    """A digest of the timer's files, empty if there are none."""
+    """Return the SHA-256 digest of the files from ``schedule``, or an empty string if there are no files."""
     return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest() if files else ""

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two data centers: which of them serves, and which stands by. Pure.
+"""Validate the variables for two data centers, and decide which data center is the primary and which is the standby.
 
-The member list tells, not the inventory: nothing has to be edited after a change of sides.
+The roles come from etcd's member list and not from the inventory, so nothing has to be edited after a switchover or a
+failover. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -19,18 +20,21 @@ from .errors import invalid
 from .variables import MOST_LEARNERS, MemberSpec, ObservedHosts, Specs
 
 STANDS_BY = "QUORUM_STANDS_BY"
-"""The variable for a member that stands by, with its data center. It counts while no member list can be read."""
+"""The environment variable that marks a standby member.
+
+Its value is the member's data center. The marker decides the roles while no member list can be read.
+"""
 
 _FIRST = Version(3, 6, 0)  # earlier releases allow a single learner
 
 
 def datacenters_of(specs: Specs) -> tuple[str, ...]:
-    """The data centers, in the order of the inventory."""
+    """Return the distinct names of the members' data centers, in inventory order."""
     return tuple(dict.fromkeys(spec.datacenter for spec in specs if spec.datacenter))
 
 
 def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
-    """Validate ``etcd_datacenter`` of the members of one cluster."""
+    """Yield the errors in ``etcd_datacenter`` of the members of one cluster."""
     names = datacenters_of(specs)
     unset = [spec.host for spec in specs if not spec.datacenter]
     if names and unset:
@@ -46,7 +50,7 @@ def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
 
 
 def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
-    """Validate ``etcd_switchover_to`` for a change of sides."""
+    """Return an error unless the hosts are in two data centers and ``etcd_switchover_to`` names one of the two."""
     names = datacenters_of(specs)
     if len(names) < 2:
         return (invalid("etcd_switchover_to/alone"),)
@@ -56,16 +60,17 @@ def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
 
 
 def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
-    """Validate ``etcd_failover_to`` where a data center is lost."""
+    """Return an error unless ``etcd_failover_to`` names the data center of at least one of these hosts."""
     names, to = datacenters_of(specs), specs[0].failover_to
     return () if to in names else (invalid("etcd_failover_to", value=to, names=" or ".join(names) or "one of them"),)
 
 
 def serving(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
-    """The data centers with votes, as far as the hosts show: one, or both while the sides change. None if these hosts
-    all stand by.
+    """Return the names of the data centers that have voters.
 
-    Without a quorum, the members' own files tell. At first, the data center of the first host serves.
+    That is normally one data center, and both during a switchover. The result is empty if all of these hosts are
+    standby members. Without a quorum, the standby markers in the members' environments decide. In a new cluster, the
+    first host's data center is the primary.
     """
     names = datacenters_of(specs)
     members = listed_members(observed.values(), with_quorum=True)
@@ -83,10 +88,14 @@ def serving(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
 
 
 def with_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) -> tuple[MemberSpec, ...]:
-    """The specs of one cluster, with those that stand by: the learners, while the sides change.
+    """Return the specs of one cluster with ``stands_by`` set for the members of the standby data center.
 
-    ``changes``: the run lets ``etcd_switchover_to`` or ``etcd_failover_to`` serve, or restores the cluster, if need be
-    where only others are.
+    While both data centers have voters, every member that is not a voter counts as a standby member. In a cluster
+    without data centers, set ``had_learners`` instead if a server still has the learner limit for two data centers.
+
+    :param changes: whether the run is a switchover, a failover or a restore. The primary is then ``etcd_failover_to``
+        or ``etcd_switchover_to``. If neither is set, it is the first data center with voters, or else the first data
+        center of these hosts.
     """
     names = datacenters_of(specs)
     if not names:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The DNS records for the clusters of an inventory that use ``etcd_bootstrap: dns``.
+"""Build the DNS records for the clusters of an inventory that use ``etcd_bootstrap: dns``.
 
-Pure. Names, addresses and ports only depend on inventory variables, so that they do not depend on a run's limit.
-Whether the records are for http or https depends on what the members serve, if the run has observed any of them.
+Names, addresses and ports come only from inventory variables, so ``--limit`` does not change them. Whether the records
+are for http or https depends on what the members serve, if the run has observed any member. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -24,15 +24,15 @@ from .variables import plain_name, served_addresses, str_list
 
 Variables = t.Mapping[str, t.Any]
 
-# The result of the role's observation.
+# The host variable in which the role stores the observed state.
 _OBSERVED = "__etcd_observed"
 
 
 def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
-    """The value of ``dnsmasq_etcd_domains`` for the role ``dnsmasq``, in the order of the hosts.
+    """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.
 
-    :param hosts: names of inventory hosts with their variables.
-    :raises InvalidInput: variables are not valid; with all errors.
+    :param hosts: the name and the variables of each inventory host. Hosts that do not bootstrap by DNS are skipped.
+    :raises InvalidInput: variables are invalid. The message lists all errors.
     """
     servers_by_domain: dict[tuple[str, str], list[tuple[Variables, dict[str, t.Any]]]] = {}
     errors: list[ValidationError] = []
@@ -57,10 +57,10 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
 
 
 def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
-    """Whether members use TLS with each other, and whether clients do.
+    """Return whether the SRV records for peers (``tls``) and for clients (``client_tls``) are for https.
 
-    Where clients may do without TLS, the records are theirs: a client that finds both kinds tries both, and fails at
-    https without a certificate.
+    If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
+    tries both, and fails at https if it has no certificate.
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
@@ -69,6 +69,7 @@ def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     mode = tls_mode(members[0].get("etcd_tls")) or (NONE if own or running else TLS)
 
     def schemes(setting: str, default: t.Sequence[str]) -> set[str]:
+        """Return the URL schemes that the members' ``etcd_settings`` have for a setting, or else ``default``."""
         urls = [url for values in settings for url in str_list(values.get(setting))]
         return _schemes(urls) or set(default)
 
@@ -81,13 +82,16 @@ def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
 
 
 def _environment(variables: Variables) -> t.Mapping[str, str]:
-    """The environment of a member's server; empty if there is none, or it was not observed in this run."""
+    """Return the environment of a host's server, or an empty mapping if this run has observed no server there."""
     server = (variables.get(_OBSERVED) or {}).get("server")
     return environment_of(decode(ObservedHost, server)) if server else {}
 
 
 def _served(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
-    """The scheme that most running members serve, and the desired one if that is equal."""
+    """Return the scheme, http or https, that most running servers use in an environment variable.
+
+    A tie goes to the ``desired`` scheme, including when no server runs.
+    """
     served = [_schemes(environment.get(setting, "").split(",")) for environment in running]
     other = "http" if desired == "https" else "https"
     return max((desired, other), key=lambda scheme: sum(scheme in schemes for schemes in served))
@@ -98,16 +102,20 @@ def _schemes(urls: t.Iterable[str]) -> set[str]:
 
 
 def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
-    """The settings. A dictionary is not copied: Ansible evaluates each value when it is read, and other settings may
-    use facts that are not known yet.
+    """Return the value of ``etcd_settings`` as a mapping, without copying a dictionary.
 
-    :raises ValueError: it is not a dictionary.
+    Ansible templates each value when it is read, and a copy would read settings that use facts that are not known yet.
+
+    :raises ValueError: the value is not a dictionary.
     """
     return value if isinstance(value, dict) else to_dict(value)
 
 
 def _server(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
-    """Errors, domain, service name, and the member's own entry."""
+    """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
+
+    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``.
+    """
     # Empty variables count as unset, as in the role.
     domain = plain_name(str(variables.get("etcd_dns_domain") or ""))
     service_name = str(variables.get("etcd_dns_service_name") or "")

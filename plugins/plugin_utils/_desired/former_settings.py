@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Settings for a newer version, as a release on the way there has them. Pure."""
+"""Translate the settings for a target version to an older version that a multi-step upgrade passes through."""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ _GATES = "feature-gates"
 
 
 def settings_in(version: Version, settings: Settings) -> dict[str, object]:
-    """The settings under the names of this version, without those that it lacks.
+    """Return the settings translated for an older ``version``.
 
-    What no version has stays, so that it is reported.
+    A setting or feature gate that was renamed gets its previous name. Settings and values that the version does not
+    support are dropped. A name that no version of etcd knows is kept, so that validation reports it.
     """
     named: dict[str, object] = {}
     for name, value in settings.items():
@@ -34,7 +35,11 @@ def settings_in(version: Version, settings: Settings) -> dict[str, object]:
 
 
 def _gates_in(version: Version, text: str) -> dict[str, object]:
-    """The feature gates of this version, and the settings that others were before."""
+    """Translate a ``feature-gates`` value into settings for ``version``.
+
+    The gates that the version knows stay in ``feature-gates``. Any other gate becomes the boolean setting that it has
+    replaced, or is dropped if the version has no such setting.
+    """
     items = [item.strip() for item in text.split(",")]
     kept = [item for item in items if item.partition("=")[0] in gates(version)]
     switches = [item.partition("=") for item in items if item not in kept]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The desired member that follows from a host's variables. Pure."""
+"""Derive the desired state of a member from its host's variables. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -28,11 +28,15 @@ from .variables import READS_NEWER_DATA, MemberSpec, peer_url, settings_of, str_
 
 
 def unset_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
-    """The host's default address: the one of its member, or else the one that the inventory names, or that of the
-    default route.
+    """Return the address to use if ``etcd_address`` is not set.
 
-    The inventory and the default route may change, for example with a VPN. A member only moves if its host no longer
-    has the address. Of the addresses ``named``, one that is not the host's own is that of a NAT.
+    The first of these that exists is used:
+
+    1. The member's current peer address, if the host still has it. A member therefore does not move when the inventory
+       or the default route changes, for example because of a VPN.
+    2. The first of the inventory's addresses (``named``) that is a permanent address of the host. An address that the
+       host does not have belongs to a NAT.
+    3. The address of the default route.
     """
     kept = _kept_address(observed)
     if kept:
@@ -42,7 +46,7 @@ def unset_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
 
 
 def _kept_address(observed: ObservedHost) -> str:
-    """The address of the host's member; empty if it has none, or if its host no longer has that address."""
+    """Return the IP address in the member's peer URL, or an empty string if there is none that the host still has."""
     process, files = observed.process, observed.files
     environment = (process.environment if process is not None else None) or files.environment or {}
     for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
@@ -54,10 +58,12 @@ def _kept_address(observed: ObservedHost) -> str:
 
 
 def joining_address(observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
-    """The default address of a host without a member in the network of the ``cluster``, given as all observed hosts.
+    """Return a new member's default-route address if the existing members use theirs, and otherwise an empty string.
 
-    If its members are reached at the addresses of their default routes, though they have others, so is this one.
-    Empty if the host has a member, or if the members do not tell.
+    Only members whose hosts have several addresses are considered, and all of them must use the address of their
+    default route. The result is also empty if there is no such member, or if this host already has a member address.
+
+    :param cluster: all observed hosts of the cluster.
     """
     if _kept_address(observed):
         return ""
@@ -67,23 +73,26 @@ def joining_address(observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -
 
 
 def kept_version(observed: ObservedHost) -> str:
-    """The version of the host's member; empty if there is none in use, or its version is unknown."""
+    """Return the etcd version of the host's member, or an empty string if it is unknown or no member is in use."""
     return str(observed.version or "") if observed.data.initialised and not observed.unused else ""
 
 
 def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
-    """The default version for one host of a ``cluster``, given as all observed hosts including this one.
+    """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
-    A member keeps its version. Any other host gets the version of its installed program, if something else installs
-    it, or the cluster's: the oldest that its members run, which also fits during an upgrade or downgrade. A new
-    cluster gets the newest release known. Empty if the members' version is unknown.
+    A member keeps its version unless it is being replaced. Any other host gets the version of its installed binary if
+    the collection does not install etcd there. Otherwise the host gets the oldest version that the members run, which
+    also works during an upgrade or a downgrade. A new cluster gets the newest known release.
+
+    :param cluster: all observed hosts of the cluster, including this host.
     """
     kept = kept_version(observed)
     if observed.unused and is_loopback(desired.address):
-        return str(observed.version or "")  # it is adopted
+        return str(observed.version or "")  # the server that the package has started is adopted
     if kept and desired.name not in desired.replace:
         return kept
-    if not desired.managed_release and not desired.missing_package:  # which is refused, whatever its version
+    # A missing package is refused later, whatever the version is.
+    if not desired.managed_release and not desired.missing_package:
         installed = (release.version for release in observed.releases if release.path == desired.release)
         return next(installed, "") or observed.package
     members = [host for host in cluster if host.data.initialised and not host.unused]
@@ -94,14 +103,17 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
     return "" if members else NEWEST
 
 
-# --- The way back from 3.5 to 3.4: no request enables it, but a setting of the older version ---
+# --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---
 
 ACCEPTS_NEWER_DATA = Version(3, 4, 32)
 NEWER = (3, 5)
 
 
 def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
-    """The spec of a member that goes, or went, from 3.5 to 3.4. It keeps the setting, as removing it is a restart."""
+    """Return the spec with ``newer_data`` set if the member is being downgraded from 3.5 to 3.4, or has been.
+
+    The member keeps the setting for newer data after the downgrade, because removing it would need a restart.
+    """
     version = Version.parse_or_none(spec.version)
     if version is None or not ACCEPTS_NEWER_DATA <= version < NEWER or not observed.data.initialised:
         return spec
@@ -114,13 +126,13 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
 
 
 def desired_member(spec: MemberSpec) -> Desired:
-    """The desired member of a valid spec."""
+    """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec."""
     merged = settings_of(spec)
     peer_urls = (peer_url(spec),)
     environment = settings.environment(merged)
     environment["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = ",".join(peer_urls)
-    # The re-bootstrap guard: a member with its data starts as usual, one without exits instead of forming a new
-    # cluster.
+    # The re-bootstrap guard: a member with data starts as usual, and a member without data exits instead of
+    # bootstrapping a new cluster.
     environment["ETCD_INITIAL_CLUSTER"] = ",".join(f"{spec.name}={url}" for url in peer_urls)
     environment["ETCD_INITIAL_CLUSTER_STATE"] = "existing"
     if spec.architecture == "arm64" and spec.version.startswith("3.4."):
@@ -151,5 +163,6 @@ def desired_release(spec: MemberSpec) -> str:
 
 
 def _first_start(spec: MemberSpec) -> dict[str, str]:
+    """Return the environment variables for a bootstrap by DNS, or an empty dictionary for any other bootstrap."""
     variables = {"ETCD_DISCOVERY_SRV": spec.dns_domain, "ETCD_DISCOVERY_SRV_NAME": spec.dns_service_name}
     return {name: text for name, text in variables.items() if text and spec.bootstrap == "dns"}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Variables of a host → ``MemberSpec``, or errors for values of the wrong type. Pure."""
+"""Parse the variables of a host into a ``MemberSpec``, and report values of the wrong type."""
 
 from __future__ import annotations
 
@@ -15,14 +15,16 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils._core.model import ValidationError
 from .variables import CONTAINERS, MemberSpec, plain_name
 
-# --- What inventories deliver: from YAML, an INI file, ``-e`` or a vault ---
+# --- Conversion of values, which may come from YAML, an INI file, ``-e`` or a vault ---
 
 
 def to_list(value: t.Any) -> list[t.Any]:
-    """Convert to a list. Text is YAML if it begins like a YAML list, otherwise comma-separated items. ``None`` and
-    ``False`` are empty.
+    """Convert a variable's value to a list.
 
-    :raises ValueError: it is not a list.
+    A string is parsed as YAML if it starts like a YAML list, and is otherwise split at commas. ``None`` and ``False``
+    give an empty list.
+
+    :raises ValueError: the value cannot be converted.
     """
     if isinstance(value, str):
         text = value.strip()
@@ -37,9 +39,11 @@ def to_list(value: t.Any) -> list[t.Any]:
 
 
 def to_dict(value: t.Any) -> dict[str, t.Any]:
-    """Convert to a dictionary. Text is YAML or JSON. ``None`` and ``False`` are empty.
+    """Convert a variable's value to a dictionary.
 
-    :raises ValueError: it is not a dictionary.
+    A string is parsed as YAML or JSON. ``None`` and ``False`` give an empty dictionary.
+
+    :raises ValueError: the value cannot be converted.
     """
     value = _parsed(value) if isinstance(value, str) else value
     if value is None or value is False:
@@ -50,9 +54,9 @@ def to_dict(value: t.Any) -> dict[str, t.Any]:
 
 
 def to_text(value: t.Any) -> str:
-    """Convert to text, which is empty for everything that turns a variable off.
+    """Convert a variable's value to a string, which is empty if the value means "off" (see ``is_off``).
 
-    :raises ValueError: it is not a text.
+    :raises ValueError: the value is a list or a dictionary.
     """
     if is_off(value):
         return ""
@@ -62,11 +66,15 @@ def to_text(value: t.Any) -> str:
 
 
 def is_off(value: t.Any) -> bool:
-    """Whether this turns a variable off: nothing, or a word for it, which YAML 1.1 makes a boolean."""
+    """Return whether a value turns a variable off: it is empty, 0, false, no, none or off, in any letter case."""
     return str(value).strip().lower() in ("", "0", "false", "no", "none", "off")
 
 
 def _parsed(text: str) -> t.Any:
+    """Parse a string as YAML.
+
+    :raises ValueError: the string is not valid YAML.
+    """
     try:
         return yaml.safe_load(text)
     except yaml.YAMLError as error:
@@ -76,13 +84,19 @@ def _parsed(text: str) -> t.Any:
 TYPES: dict[str, t.Callable[[t.Any], t.Any]] = {"list": to_list, "dict": to_dict, "text": to_text}
 
 
-# --- Variables of a host → ``MemberSpec``, or errors for values of the wrong type ---
+# --- Parsing the variables of a host into a ``MemberSpec`` ---
 
 
 def read(
     host: str, machine: str, variables: t.Mapping[str, t.Any]
 ) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
-    """The host's spec, or the errors in its variables."""
+    """Parse a host's variables, and return either its spec and no errors, or ``None`` and all errors.
+
+    Only types and required values are checked here.
+
+    :param machine: a string that is equal for all hosts on the same machine.
+    :param variables: the values, keyed by the field names of ``MemberSpec``.
+    """
     errors = []
     values: dict[str, t.Any] = {}
     for field in dataclasses.fields(MemberSpec):
@@ -108,13 +122,19 @@ def read(
 
 
 def _unless_empty(field: str, value: t.Any) -> t.Any:
-    """``None`` for an empty text that should be a number or a boolean, as from an optional question of a survey."""
+    """Return the value, or ``None`` if it is an empty string for a numeric or boolean field.
+
+    An optional question of an AWX survey produces such empty strings.
+    """
     is_empty = value == "" and _FIELD_READERS[field].kind in (_READERS[int].kind, _READERS[bool].kind)
     return None if is_empty else value
 
 
 def parsed(field: str, value: t.Any) -> t.Any:
-    """The value of a variable for a field of ``MemberSpec``, as plain data; unchanged if ``read`` refuses it."""
+    """Convert a value to the type of a ``MemberSpec`` field, with lists instead of tuples.
+
+    An invalid value is returned unchanged, so that ``read`` reports it later.
+    """
     try:
         value = _unless_empty(field, value)
         converted = value if value is None else _FIELD_READERS[field].convert(value)
@@ -124,26 +144,29 @@ def parsed(field: str, value: t.Any) -> t.Any:
 
 
 def variables_of_fields(computed: t.Mapping[str, str]) -> dict[str, str]:
-    """The variable that each field of ``MemberSpec`` comes from, in the order of their evaluation.
+    """Map each field of ``MemberSpec`` to the variable that it comes from, in the order of evaluation.
 
-    :param computed: those that do not have the field's name.
+    :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     """
     return {field: computed.get(field, f"etcd_{_NAMES.get(field, field)}") for field in _FIELD_READERS}
 
 
 def _text(value: t.Any) -> str:
+    """Convert a scalar to a string, and raise ``ValueError`` for a boolean, a list or a dictionary."""
     if isinstance(value, (dict, list, tuple, bool)):
         raise ValueError
     return str(value)
 
 
 def _number(value: t.Any) -> int:
+    """Convert a value to an integer, and raise ``ValueError`` for a boolean or anything but a whole number."""
     if isinstance(value, bool):
         raise ValueError
-    return int(str(value).removesuffix(".0"))  # Jinja's / makes 300.0 of 600 / 2
+    return int(str(value).removesuffix(".0"))  # in Jinja, 600 / 2 is 300.0
 
 
 def _boolean(value: t.Any) -> bool:
+    """Convert a value to a boolean by Ansible's rules, and raise ``ValueError`` if that is not possible."""
     try:
         return bool(boolean(value))
     except TypeError:
@@ -151,9 +174,9 @@ def _boolean(value: t.Any) -> bool:
 
 
 def tls_mode(value: t.Any) -> str:
-    """The value of ``etcd_tls``: ``true``, ``optional``, ``false``, or nothing if it is unset.
+    """Normalize ``etcd_tls`` to the string ``true``, ``optional`` or ``false``, or to an empty string if it is unset.
 
-    :raises ValueError: it is something else.
+    :raises ValueError: the value is neither a boolean nor ``optional``.
     """
     if value is None:
         return ""
@@ -163,11 +186,12 @@ def tls_mode(value: t.Any) -> str:
 
 
 def _names(value: t.Any) -> tuple[str, ...]:
+    """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible."""
     return tuple(_text(item) for item in to_list(value))
 
 
 class _Reader(t.NamedTuple):
-    """Converts a variable's value, and describes valid ones."""
+    """A function that converts a variable's value, and a description of valid values (``kind``) for errors."""
 
     convert: t.Callable[[t.Any], t.Any]
     kind: str
@@ -180,7 +204,7 @@ _READERS: dict[object, _Reader] = {
     tuple[str, ...]: _Reader(_names, "a list"),
     t.Mapping[str, t.Any]: _Reader(to_dict, "a dictionary"),
 }
-# What lists and dictionaries have in them.
+# What each list or dictionary contains, for error messages.
 _ITEMS = {
     "settings": "etcd's settings",
     "packages": "packages",
@@ -205,8 +229,10 @@ _ITEMS = {
 
 
 def _reader_of(name: str, annotation: object) -> _Reader:
-    """The reader for a field of ``MemberSpec``; for ``bool | None`` it is the one for ``bool``. Text that is not
-    required can be turned off, and so can a number that is 0 by default.
+    """Return the reader that converts values for a ``MemberSpec`` field with this type annotation.
+
+    An optional type, such as ``bool | None``, uses the reader of its base type. A string that is not required, and a
+    number whose default is 0, also accept the values that mean "off".
     """
     if name == "tls":
         return _Reader(tls_mode, "true, optional or false")
@@ -219,7 +245,7 @@ def _reader_of(name: str, annotation: object) -> _Reader:
     return reader._replace(kind=f"{reader.kind} of {_ITEMS[name]}") if name in _ITEMS else reader
 
 
-# These do not come from a variable each.
+# Fields that do not come from a variable.
 _DERIVED = ("host", "machine", "connections", "newer_data", "stands_by")
 _FIELD_READERS = {
     name: _reader_of(name, annotation)
@@ -234,7 +260,7 @@ _EMPTY = {
         "installs it."
     ),
 }
-# Variables that are not called as their fields.
+# The variables, without their etcd_ prefix, whose names differ from their fields.
 _NAMES = {
     "cluster": "cluster_name",
     "token": "bootstrap_token",

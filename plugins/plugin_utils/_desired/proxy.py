@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Errors in the variables of the role ``proxy``. Pure."""
+"""Validate the variables of the role ``proxy``. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -32,7 +32,10 @@ _TARGET = re.compile(r"([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):[0-9]+")
 
 
 def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
-    """What is wrong with variables that each are of the right type. Lists and dictionaries may be text."""
+    """Return the error messages for the proxy variables, or an empty list if ``proxy_state`` is ``absent``.
+
+    The types must already have been checked. Lists and dictionaries may still be given as strings.
+    """
     if variables["proxy_state"] == "absent":
         return []
     endpoints, settings = to_list(variables["proxy_endpoints"]), to_dict(variables["proxy_settings"])
@@ -44,6 +47,7 @@ def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _member_errors(variables: t.Mapping[str, t.Any], endpoints: t.Sequence[t.Any]) -> t.Iterator[str]:
+    """Yield a message unless either endpoints or an SRV domain is set, and a message for each malformed endpoint."""
     if bool(endpoints) == bool(variables["proxy_discovery_srv"]):
         yield "Set either proxy_endpoints or proxy_discovery_srv."
     for endpoint in endpoints:
@@ -53,6 +57,7 @@ def _member_errors(variables: t.Mapping[str, t.Any], endpoints: t.Sequence[t.Any
 
 
 def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+    """Yield a message if a gateway has certificates, and a message for each incomplete pair of certificate and key."""
     present = [name for name in _CERTIFICATES if variables[name]]
     if variables["proxy_kind"] == "gateway" and present:
         yield f"A gateway forwards TLS. Delete {', '.join(present)}, or set proxy_kind to grpc-proxy."
@@ -62,6 +67,7 @@ def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any, t.Any]) -> t.Iterator[str]:
+    """Yield messages for an invalid version, service name or flag name, and for values with control characters."""
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
     if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):
         yield f"proxy_version is {version}, and must be an exact version of 3.4 to 3.7."

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where Prometheus finds the metrics of members, from inventory variables. Pure."""
+"""Build the Prometheus scrape targets of the members from inventory variables. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -18,10 +18,12 @@ from .variables import str_list
 
 
 def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
-    """One target for each member, with its labels. A proxy would show the metrics of any member.
+    """Return a Prometheus target group, with ``targets`` and ``labels``, for each member.
 
-    :param hosts: names of inventory hosts with their variables.
-    :raises InvalidInput: a variable of a host is not valid.
+    Hosts that run a proxy are skipped, because a proxy would show the metrics of an arbitrary member.
+
+    :param hosts: the name and the variables of each inventory host.
+    :raises InvalidInput: a variable is invalid, or a host with ``etcd_datacenter`` has no separate metrics port.
     """
     groups: list[dict[str, t.Any]] = []
     members: dict[str, int] = {}
@@ -38,7 +40,7 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
             raise InvalidInput(f"{host}: {read} is not valid.", remedy="Correct it.") from None
         if str(variables.get("etcd_bootstrap")) == "discovery" and members[cluster] > size > 0:
             continue
-        # Members of two clusters can have one name, such as those of two inventories.
+        # Members of different clusters can have the same cluster name and member name, for example in two inventories.
         instance = name if names[cluster, name] == 1 else host
         labels = {"cluster": cluster, "instance": instance, "__scheme__": scheme}
         if variables.get("etcd_datacenter"):
@@ -53,12 +55,15 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
 
 
 def _named(host: str, variables: t.Mapping[str, t.Any]) -> tuple[str, str]:
-    """The names of a host's cluster and member."""
+    """Return a host's cluster name and member name, with the defaults applied."""
     return str(variables.get("etcd_cluster_name") or "etcd"), str(variables.get("etcd_name") or host)
 
 
 def _listens(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
-    """Scheme and port of the metrics: those of ``listen-metrics-urls`` that others reach, or else of clients."""
+    """Return the scheme and the port at which other hosts can scrape a member's metrics.
+
+    A non-loopback URL in ``listen-metrics-urls`` is preferred. Otherwise the client port is used.
+    """
     settings = to_dict(variables.get("etcd_settings") or {})
     for setting in ("listen-metrics-urls", "advertise-client-urls", "listen-client-urls"):
         for url in str_list(settings.get(setting)):

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates the name and the value of one setting of etcd for a version. Pure.
+"""Validate the name and the value of a single etcd setting for a given version.
 
-etcd only logs a warning about an unknown variable, and exits on an unknown flag; the validation finds both before a
-host is changed. What it cannot check, such as whether a certificate is readable, shows in the turn, which then rolls
-back.
+etcd only logs a warning about an unknown environment variable, and exits on an unknown flag. This validation finds both
+before any host is changed. A problem that it cannot find, such as an unreadable certificate, appears when the member
+restarts, and the update is then rolled back. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -53,17 +53,20 @@ _OWNED_DISCOVERY = "Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ var
 # No leading zeros: etcd mostly parses 010 as 8, but sometimes as 10.
 INTEGER = re.compile(r"[+-]?(?:0|[1-9][0-9]{0,99})\Z")
 _DURATION = re.compile(r"[+-]?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|µs|μs|ms|s|m|h))+\Z|[+-]?0\Z")
-# HTTP/2 requires one of these; without them no listener with TLS starts.
+# HTTP/2 requires one of these cipher suites. Without one, no TLS listener starts.
 _HTTP2_SUITES = ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
 _CIPHER_SUITE = re.compile(r"TLS_[A-Z0-9_]+\Z")
 _INT64 = 2**63
-_LEAST_NANOSECONDS = 10**6  # as seconds these would be 11 days
+_LEAST_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.
 _LARGEST = {"max-concurrent-streams": 2**32 - 1}
 _LISTS_IDENTITIES = Version(3, 5, 15)
 
 
 def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
-    """Validate one of a user's settings. The value ``None`` removes a setting."""
+    """Return the errors in one of the user's settings, or an empty list if the setting is valid.
+
+    The value ``None`` removes a setting, so only the name is checked in that case.
+    """
     if not isinstance(name, str):
         return [_unknown_name(str(name), version)]
     error = _check_name(name, value, version)
@@ -73,6 +76,7 @@ def check_setting(name: object, value: object, version: Version) -> list[Validat
 
 
 def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
+    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``."""
     described = setting(name)
     if described is None:
         return _unknown_name(name, version)
@@ -98,6 +102,7 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
 
 
 def _unknown_name(name: str, version: Version) -> ValidationError:
+    """Build the error for an unknown setting, and suggest the correct spelling or a similar name."""
     plain = name.strip().lstrip("-").lower().replace("_", "-")
     for spelling in (plain, plain[len("etcd-") :] if plain.startswith("etcd-") else plain):
         if spelling in table.SETTINGS:
@@ -113,6 +118,7 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
 
 
 def _check_value(name: str, value: object, version: Version) -> list[ValidationError]:
+    """Return a list with the first error in the value of a known setting, or an empty list."""
     kind = table.SETTINGS[name][0]
     problem = _check_type(kind, value)
     if problem is None:
@@ -132,7 +138,7 @@ _Problem = t.Optional[t.Tuple[str, str]]
 
 
 def _check_type(kind: str, value: object) -> _Problem:
-    """Check that the YAML type fits the kind of setting."""
+    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``."""
     if isinstance(value, t.Mapping):
         return _check_mapping(kind, value)
     if isinstance(value, (list, tuple)):
@@ -145,6 +151,7 @@ def _check_type(kind: str, value: object) -> _Problem:
 
 
 def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
+    """Return a problem and its remedy unless the mapping sets feature gates to booleans."""
     if kind != "feature-gates":
         return "is a mapping.", "Use a single value."
     if not all(isinstance(item, bool) for item in value.values()):
@@ -153,6 +160,7 @@ def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
 
 
 def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
+    """Return a problem and its remedy unless the setting takes a list and all items are scalars without commas."""
     if kind not in ("strings", "urls", "feature-gates"):
         return "is a list.", "Use a single value."
     for item in value:
@@ -162,15 +170,20 @@ def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
 
 
 def _accept(_name: str, _text: str, _version: Version) -> _Problem:
+    """Accept any value. This is the check for settings that have no further rules."""
     return None
 
 
 def _matching(pattern: str, problem: str, remedy: str) -> t.Callable[[str, str, Version], _Problem]:
-    """A check that a text begins like the pattern. ``problem`` has braces for the text."""
+    """Build a check that returns ``problem`` and ``remedy`` unless a value starts with a match of ``pattern``.
+
+    ``problem`` is a format string that receives the value.
+    """
     return lambda _name, text, _version: None if re.match(pattern, text) else (problem.format(text), remedy)
 
 
 def _check_number(name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is an integer in the range of the setting's type."""
     is_unsigned = table.SETTINGS[name][0] == "uint"
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
         return f"{text!r} is not a whole number.", "Write digits only."
@@ -183,6 +196,7 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``."""
     if _DURATION.match(text):
         is_too_long = abs(seconds_of(text)) >= _INT64 / 10**9
         return (f"{text} is too long.", "etcd counts in nanoseconds, up to 292 years.") if is_too_long else None
@@ -195,6 +209,7 @@ def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_choice(name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy unless the value is one of the setting's choices in this version."""
     choices = table.CHOICES[name]
     allowed = [choice for choice, (since, until) in choices.items() if in_range(since, until, version)]
     if text in allowed:
@@ -209,12 +224,14 @@ def _check_choice(name: str, text: str, version: Version) -> _Problem:
 
 
 def _check_strings(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy if a comma-separated list has an empty item."""
     if all(item.strip() for item in text.split(",")):
         return None
     return "has an empty item.", "Remove the extra comma."
 
 
 def _check_urls(name: str, text: str, _version: Version) -> _Problem:
+    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``."""
     if name == "cors" and text == "*":
         return None
     for url in text.split(","):
@@ -225,6 +242,10 @@ def _check_urls(name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_url(url: str, *, listening: bool) -> _Problem:
+    """Return a problem and its remedy unless the URL is a Unix socket or has the form ``http(s)://HOST:PORT``.
+
+    :param listening: whether etcd listens on the URL, which requires an IP address or ``localhost``.
+    """
     try:
         parts = urllib.parse.urlsplit(url)
         host, port = parts.hostname or "", parts.port
@@ -252,6 +273,7 @@ def _check_url(url: str, *, listening: bool) -> _Problem:
 
 
 def _check_gates(_name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy unless each item sets a feature gate of this version to true or false."""
     gate_names = gates(version)
     for item in text.split(","):
         gate, equals, value = (part.strip() for part in item.partition("="))
@@ -267,6 +289,7 @@ def _check_gates(_name: str, text: str, version: Version) -> _Problem:
 
 
 def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy unless the compaction retention is a non-negative number or duration."""
     if text.startswith("-"):
         return f"{text} is below zero.", "Use 0 to disable compaction."
     if INTEGER.match(text) or _DURATION.match(text):
@@ -278,6 +301,7 @@ def _check_retention(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
+    """Return a problem and its remedy if a cipher suite's name is malformed, or if no suite supports HTTP/2."""
     suites = [item.strip() for item in text.split(",")]
     for suite in suites:
         if not _CIPHER_SUITE.match(suite):
@@ -288,6 +312,7 @@ def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_identities(_name: str, text: str, version: Version) -> _Problem:
+    """Return a problem and its remedy if several allowed certificate names are given, but the version takes one."""
     if "," not in text or version >= _LISTS_IDENTITIES:
         return None
     return (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates a member's settings together, and warns about valid ones that may be mistakes. Pure."""
+"""Validate combinations of a member's settings, and warn about valid settings that may be mistakes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .errors import invalid
 from .setting_checks import INTEGER, check_setting
 from .settings import GATE_OF, Settings, merge, names, setting, successor_of, text_of
 
-# The limits that etcd enforces (milliseconds).
+# Limits that etcd enforces.
 _LONGEST_ELECTION = 50_000
 _BEATS_PER_ELECTION = 5
 _MILLION = 1_000_000
@@ -29,7 +29,7 @@ _TLS_PAIRS = (
     ("peer-client-cert-file", "peer-client-key-file"),
 )
 
-# Where a server listens, and what makes that possible with TLS.
+# Each setting with listen URLs, and the two settings that can provide its TLS certificate.
 _LISTENERS = (
     ("listen-client-urls", "cert-file", "auto-tls"),
     ("listen-client-http-urls", "cert-file", "auto-tls"),
@@ -38,10 +38,10 @@ _LISTENERS = (
 
 
 def validate(settings: Settings, version: Version, defaults: Settings | None = None) -> tuple[ValidationError, ...]:
-    """Validate a user's settings for this release.
+    """Return all errors in a user's settings for an etcd version, checked individually and in combination.
 
-    ``defaults`` are the settings that they are merged into, for rules across several settings. Without them, rules
-    about required combinations are skipped.
+    :param defaults: the role's settings, into which the user's settings are merged for the rules that span several
+        settings. With ``None``, the rules about settings that require other settings are skipped.
     """
     errors = []
     for name in sorted(settings):
@@ -58,7 +58,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
 
 
 def warnings(settings: Settings, version: Version, defaults: Settings | None = None) -> t.Iterator[str]:
-    """Warnings about valid settings that may be mistakes. ``settings`` must be valid."""
+    """Yield warnings about deprecated, unsafe or surprising settings. ``settings`` must be valid."""
     values = {
         name: text_of(name, value) for name, value in merge(defaults or {}, settings).items() if name in table.SETTINGS
     }
@@ -108,29 +108,30 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
 
 
 class _MergedSettings(t.NamedTuple):
-    """All values, the role's and the user's, for rules that span several settings. An invalid one is empty."""
+    """The role's and the user's settings as strings, for rules that span several settings. Invalid values are empty."""
 
     values: dict[str, str]
     version: Version
 
     def effective(self, name: str) -> str:
-        """The value or etcd's default; empty if this release does not have the setting."""
+        """Return a setting's value or else etcd's default, or an empty string if this version lacks the setting."""
         described = setting(name)
         if described is None or not described.known(self.version):
             return ""
         return self.values.get(name) or described.default_in(self.version)
 
     def on(self, old: str) -> bool:
-        """Whether a feature is enabled, by its old setting or its feature gate."""
+        """Return whether a feature is enabled, either by the setting ``old`` or by the gate that replaces it."""
         return _flag(self.values, old) or f"{GATE_OF[old]}=true".lower() in self.gates
 
     @property
     def gates(self) -> list[str]:
-        """The items of ``feature-gates``."""
+        """The ``name=value`` items of ``feature-gates``, in lower case."""
         return self.values.get("feature-gates", "").replace(" ", "").lower().split(",")
 
 
 def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield an error if the election timeout is less than five heartbeat intervals, or above etcd's maximum."""
     heartbeat, election = (_number(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout"))
     if _BEATS_PER_ELECTION * heartbeat > election:
         timeout = min(10 * heartbeat, _LONGEST_ELECTION)
@@ -140,6 +141,7 @@ def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield an error for each experimental setting that is set together with its replacement."""
     gates_set = {item.partition("=")[0] for item in merged.gates}
     for old in sorted(name for name in merged.values if name.startswith("experimental-")):
         if table.REPLACED_BY.get(old) in merged.values or GATE_OF.get(old, "-").lower() in gates_set:
@@ -148,12 +150,14 @@ def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_compaction(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield an error if the compaction mode is ``revision`` but the retention is not a number."""
     retention = merged.values.get("auto-compaction-retention") or "0"
     if merged.effective("auto-compaction-mode") == "revision" and not INTEGER.match(retention):
         yield invalid("auto-compaction-retention", retention=retention)
 
 
 def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key."""
     lowest, highest = merged.effective("tls-min-version"), merged.effective("tls-max-version")
     if highest and lowest > highest:
         yield invalid("tls-min-version", lowest=lowest, highest=highest)
@@ -169,6 +173,7 @@ def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing."""
     checkpoint = "experimental-enable-lease-checkpoint"
     persist = f"{checkpoint}-persist"
     if merged.on(persist) and not merged.on(checkpoint):
@@ -184,6 +189,7 @@ def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
+    """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation."""
     outputs = merged.values.get("log-outputs", "default").split(",")
     if len(outputs) > 1 and "default" in outputs:
         yield invalid("log-outputs")
@@ -193,7 +199,7 @@ def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Check for settings that others require."""
+    """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``."""
     for listening, certificate, automatic in _LISTENERS:
         urls = merged.values.get(listening, "")
         if "https://" in urls and certificate not in merged.values and not _flag(merged.values, automatic):
@@ -202,7 +208,7 @@ def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Check that the whitelist admits plain HTTP clients, including health checks."""
+    """Yield an error if ``host-whitelist`` would reject plain HTTP clients, including the health checks."""
     allowed = {item.strip() for item in (merged.values.get("host-whitelist") or "*").split(",")}
     advertised = merged.values.get("advertise-client-urls", "").split(",")
     hosts = [urllib.parse.urlsplit(url.strip()).hostname for url in advertised if url.strip().startswith("http://")]
@@ -214,6 +220,7 @@ def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _warn_urls(values: t.Mapping[str, str]) -> t.Iterator[str]:
+    """Yield a warning for each listener setting that has an http URL although its certificate is set."""
     for listening, certificate, _automatic in _LISTENERS:
         plain = [url for url in values.get(listening, "").split(",") if url.strip().startswith("http://")]
         if plain and certificate in values:
@@ -221,8 +228,10 @@ def _warn_urls(values: t.Mapping[str, str]) -> t.Iterator[str]:
 
 
 def _flag(values: t.Mapping[str, str], name: str) -> bool:
+    """Return whether a boolean setting is set to true."""
     return values.get(name) == "true"
 
 
 def _number(text: str) -> int:
+    """Parse an integer, and return 0 if the string is not an integer."""
     return int(text) if INTEGER.match(text) else 0

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""etcd's settings in each version, as environment variables, and what they mean to etcd. Pure.
+"""Look up etcd's settings for each version, convert them to environment variables, and normalize their values.
 
-A setting has the name of its flag, without leading dashes.
+A setting has the name of its flag, without the leading dashes. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -25,12 +25,12 @@ GATE_OF = {old: gate.partition("=")[2] for old, gate in table.REPLACED_BY.items(
 class Setting(t.NamedTuple):
     """A setting of etcd, across all known versions.
 
-    ``kind`` is one of ``bool``, ``int``, ``uint``, ``duration``, ``string``, ``strings`` (comma-separated), ``urls``,
-    ``choice``, ``path`` and ``feature-gates``.
-    ``since`` has the first release, and one more for each minor version that got the setting in a later patch
-    release.
-    ``until`` is the last minor version with the setting, empty if the newest one has it.
-    ``replaced_by`` is another setting, or ``feature-gates=NAME``.
+    :ivar kind: ``bool``, ``int``, ``uint``, ``duration``, ``string``, ``strings`` (comma-separated), ``urls``,
+        ``choice``, ``path`` or ``feature-gates``.
+    :ivar since: space-separated versions: the first release with the setting, and a further release for each minor
+        version that received the setting in a later patch release.
+    :ivar until: the last minor version with the setting, or an empty string if the newest version has it.
+    :ivar replaced_by: the name of the setting that replaces this setting, or ``feature-gates=NAME``.
     """
 
     name: str
@@ -42,41 +42,41 @@ class Setting(t.NamedTuple):
     note: str
 
     def known(self, version: Version) -> bool:
-        """Whether this release has the setting."""
+        """Return whether this etcd version has the setting."""
         return in_range(self.since, self.until, version)
 
     def default_in(self, version: Version) -> str:
-        """etcd's default in this release, as shown by ``--help``; empty if it shows none."""
+        """Return the default that ``etcd --help`` shows in this version, or an empty string if it shows no default."""
         changes = table.CHANGED_DEFAULTS.get(self.name, {})
         lines = [line for line in changes if minor_version(line) <= (version.major, version.minor)]
         return changes[max(lines, key=minor_version)] if lines else self.default
 
 
 def setting(name: str) -> Setting | None:
-    """The setting with this name in any version, or ``None``."""
+    """Look up a setting by name, and return ``None`` if no known version of etcd has it."""
     row = table.SETTINGS.get(name)
     return Setting(name, *row, table.REPLACED_BY.get(name, ""), table.NOTES.get(name, "")) if row else None
 
 
 def names(version: Version) -> tuple[str, ...]:
-    """All settings of this release, sorted."""
+    """Return the sorted names of all settings of this etcd version."""
     return tuple(
         name for name, (_kind, since, until, _default) in table.SETTINGS.items() if in_range(since, until, version)
     )
 
 
 def gates(version: Version) -> tuple[str, ...]:
-    """All feature gates of this release, sorted."""
+    """Return the sorted names of all feature gates of this etcd version."""
     return tuple(gate for gate, (since, until, _default) in table.GATES.items() if in_range(since, until, version))
 
 
 def merge(defaults: Settings, overrides: Settings) -> dict[str, object]:
-    """The member's settings: the role's, overridden by the user's; ``None`` removes one."""
+    """Return ``defaults`` updated with ``overrides``, without the settings whose value is ``None``."""
     return {name: value for name, value in {**defaults, **overrides}.items() if value is not None}
 
 
 def environment(settings: Settings) -> dict[str, str]:
-    """The environment variables for these valid settings; ``None`` omits one."""
+    """Convert valid settings to ``ETCD_*`` environment variables, and omit the settings whose value is ``None``."""
     return {
         environment_variable(name): text_of(name, value)
         for name, value in sorted(settings.items())
@@ -85,44 +85,47 @@ def environment(settings: Settings) -> dict[str, str]:
 
 
 def environment_variable(name: str) -> str:
-    """The environment variable of a setting, such as ``ETCD_LOG_LEVEL`` for ``log-level``."""
+    """Return the name of a setting's environment variable, such as ``ETCD_LOG_LEVEL`` for ``log-level``."""
     return "ETCD_" + name.replace("-", "_").upper()
 
 
 def successor_of(old: str) -> str:
-    """What replaces a setting, such as ``log-outputs`` or ``feature-gates with InitialCorruptCheck``."""
+    """Describe what replaces a setting, such as ``log-outputs`` or ``feature-gates with InitialCorruptCheck``."""
     gate = GATE_OF.get(old)
     return f"feature-gates with {gate}" if gate else table.REPLACED_BY[old]
 
 
 def minor_version(text: str) -> tuple[int, int]:
-    """``3.6`` or ``3.6.16`` as ``(3, 6)``."""
+    """Parse the major and minor numbers of a version: ``3.6`` and ``3.6.16`` both give ``(3, 6)``."""
     major, minor = text.split(".")[:2]
     return int(major), int(minor)
 
 
 def in_range(since: str, until: str, version: Version) -> bool:
-    """Whether a version is one of those that ``since`` and ``until`` of a ``Setting`` describe."""
+    """Return whether a version is within the range that ``since`` and ``until`` of a ``Setting`` describe."""
     if until and (version.major, version.minor) > minor_version(until):
         return False
     return not since or version >= _floor(since, version)
 
 
 def _floor(since: str, version: Version) -> Version:
-    """The first release of this minor version with the setting, or the first of all."""
+    """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release."""
     floors = [Version.parse(word if word.count(".") > 1 else word + ".0") for word in since.split()]
     of_line = [floor for floor in floors if floor.line == version.line]
     return max(of_line) if of_line else min(floors)
 
 
 def first_release(since: str, version: Version) -> str:
-    """The first release with a setting, of this minor version if it has one, such as ``3.5.8`` or ``3.6``."""
+    """Return the release that ``version`` must reach to have a setting, such as ``3.5.8`` or ``3.6``.
+
+    If ``since`` has a release of the same minor version, that release is returned, and otherwise the earliest release.
+    """
     floor = _floor(since, version)
     return str(floor) if floor.patch else floor.line
 
 
 def text_of(name: str, value: object) -> str:
-    """The value in etcd's notation."""
+    """Format a setting's value as etcd expects it: booleans in lower case, and lists and mappings joined by commas."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, t.Mapping):
@@ -135,10 +138,10 @@ def text_of(name: str, value: object) -> str:
     return text
 
 
-# --- What a setting means to etcd, however it is written: to compare a server that something else has set up ---
+# --- Normalized values, for comparing the settings of an unmanaged server with the desired settings ---
 
 NAMES = {environment_variable(name): name for name in SETTINGS}
-"""The settings, by their environment variables."""
+"""The names of the settings, keyed by their environment variables."""
 
 # Defaults that --help does not show.
 _HIDDEN_DEFAULTS = {"enable-grpc-gateway": "true"}
@@ -151,9 +154,10 @@ _SECONDS = {unit: length / 10**9 for unit, length in {**_NANOSECONDS, "µs": 10*
 
 
 def in_effect(name: str, text: str | None, version: Version) -> str:
-    """The value of a setting in one spelling. An empty one is not set, and etcd's default applies.
+    """Return the value that etcd uses for a setting, normalized so that equivalent spellings compare equal.
 
-    A setting that the version does not have is empty: etcd ignores its variable.
+    If ``text`` is empty or ``None``, etcd's default applies. For a setting that the version does not have, return an
+    empty string, because etcd ignores its environment variable.
     """
     described = setting(name)
     if described is None or not described.known(version):
@@ -167,29 +171,34 @@ def in_effect(name: str, text: str | None, version: Version) -> str:
     if described.kind in ("urls", "strings", "feature-gates"):
         return ",".join(sorted({_item(name, item.strip()) for item in value.split(",")}))
     if name == "auto-compaction-retention":
-        return _in_seconds(f"{value}h" if value.isdigit() else value)  # revisions, too, if all are
+        # A number of revisions is converted too, which is harmless because both sides of a comparison are.
+        return _in_seconds(f"{value}h" if value.isdigit() else value)
     if name == "quota-backend-bytes" and value == _DEFAULT_QUOTA:
         return "0"
     return value
 
 
 def with_unit(nanoseconds: int) -> str:
-    """A duration as people write it. Configuration files of etcd have numbers of nanoseconds."""
+    """Format nanoseconds as a duration in the largest unit that divides them evenly, such as ``90s``.
+
+    etcd's configuration files give durations in nanoseconds.
+    """
     unit = next(unit for unit, length in _NANOSECONDS.items() if nanoseconds % length == 0)
     return f"{nanoseconds // _NANOSECONDS[unit]}{unit}"
 
 
 def _item(name: str, text: str) -> str:
-    """An item of a list. A server that listens on localhost does so on the loopback address."""
+    """Normalize an item of a list setting: in listen URLs, replace ``localhost`` with ``127.0.0.1``."""
     return text.replace("://localhost:", "://127.0.0.1:") if name.startswith("listen-") else text
 
 
 def seconds_of(duration: str) -> float:
-    """The seconds in a valid duration."""
+    """Convert a valid Go duration, such as ``1h30m``, to seconds."""
     return sum(float(number) * _SECONDS[unit] for number, unit in _PART.findall(duration))
 
 
 def _in_seconds(text: str) -> str:
+    """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``, and return any other string unchanged."""
     if "".join(map("".join, _PART.findall(text))) != text:
         return text
     return f"{seconds_of(text):g}s" if text else ""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The settings of etcd, minor line by minor line, as ``tests/tools/settings_table.py`` found them in its programs."""
+"""Load the table of etcd's settings, which ``tests/tools/settings_table.py`` generates from etcd's binaries."""
 
 from __future__ import annotations
 
@@ -12,18 +12,17 @@ import typing as t
 
 _TABLE = json.loads(t.cast("bytes", pkgutil.get_data(__package__ or "", "settings_table.json")))
 
-# The newest release of each minor line when the table was made.
+# The newest release of each minor version when the table was generated.
 RELEASES: tuple[str, ...] = tuple(_TABLE["releases"])
 LINES = tuple(release.rpartition(".")[0] for release in RELEASES)
 NEWEST = RELEASES[-1]
-# name: (type, since, until, default). `since` holds the first line, and the first release of each line that
-# was first released without it; `until` the last line, empty while the newest line has it.
+# name: (kind, since, until, default). ``settings.Setting`` describes these fields.
 SETTINGS: dict[str, tuple[str, str, str, str]] = {name: tuple(row) for name, row in _TABLE["settings"].items()}
-# Defaults that a later line changed.
+# name: {minor version: default}, for defaults that a later minor version has changed.
 CHANGED_DEFAULTS: dict[str, dict[str, str]] = _TABLE["changed_defaults"]
-# value: (since, until)
+# name: {allowed value: (since, until)}
 CHOICES: dict[str, dict[str, tuple[str, str]]] = _TABLE["choices"]
-# Another setting, or `feature-gates=NAME`.
+# name: the setting that replaces it, or ``feature-gates=NAME``.
 REPLACED_BY: dict[str, str] = _TABLE["replaced_by"]
 NOTES: dict[str, str] = _TABLE["notes"]
 # gate: (since, until, default)

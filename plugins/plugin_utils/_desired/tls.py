@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the members of a cluster use TLS with certificates of the collection, and how a live cluster changes to it.
-
-Pure.
-"""
+"""Decide whether a cluster uses TLS with the collection's certificates, and how a running cluster changes its mode."""
 
 from __future__ import annotations
 
@@ -20,9 +17,9 @@ from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_an
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
 
-# What clients speak to members.
+# The URL schemes that members offer to clients in each mode.
 SCHEMES = {TLS: ("https",), OPTIONAL: ("http", "https"), NONE: ("http",)}
-# Settings by which users bring certificates of their own.
+# Settings that indicate that the user provides the certificates.
 OWN_SETTINGS = (
     "cert-file",
     "key-file",
@@ -48,10 +45,15 @@ OWN_SETTINGS = (
 
 @dataclasses.dataclass(frozen=True)
 class TlsChange:
-    """The next step towards the desired TLS mode. ``unfinished``: once members have taken it, plan again.
+    """The next step toward the desired TLS mode.
 
-    ``cut_off`` are running members whose clients would be cut off by the change. The clients of those in ``open`` have
-    TLS, but need no certificate so far. ``any_source``: members accept each other from any address.
+    :ivar mode: the desired value of ``etcd_tls``.
+    :ivar peers: the scheme of the peer URLs in this step.
+    :ivar files: the members have the collection's certificates in this step.
+    :ivar unfinished: another plan is needed after the members have taken this step.
+    :ivar cut_off: the healthy hosts whose current clients could no longer connect after the change.
+    :ivar open: the healthy hosts that serve TLS but do not require client certificates yet.
+    :ivar any_source: the members accept peer connections from any source address.
     """
 
     mode: str
@@ -63,17 +65,19 @@ class TlsChange:
     any_source: bool = False
 
     def connections(self, client_trust: str, peer_trust: str) -> Connections:
-        """The connections of one member, which accepts the authorities with these digests."""
+        """Return a member's ``Connections`` for this step, given the digests of its client and peer CA files."""
         trusts = (client_trust, peer_trust) if self.files else ("", "")
         return Connections(SCHEMES[self.mode], self.peers, self.files, *trusts, any_source=self.any_source)
 
 
 def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True) -> TlsChange:
-    """What to change to now, from ``etcd_tls`` and the running servers.
+    """Return the next step toward the TLS mode in ``etcd_tls``, given the servers' current settings.
 
-    Peers change to https in two steps, since each member must reach all others at any time: first every member gets
-    certificates, then one after the other listens with them. Back it is the same. The second step waits until every
-    member was observed (``complete``).
+    Peer URLs change to https in two steps, because every member must be able to reach the others at all times. First
+    every member receives certificates, and then the members switch their listeners one at a time. Turning TLS off takes
+    the same steps in reverse.
+
+    :param complete: whether every member was observed. The second step does not start without that.
     """
     environments = {spec.host: environment_of(observed[spec.host]) for spec in specs}
     running = {host: environment for host, environment in environments.items() if environment}
@@ -104,9 +108,11 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
 
 
 def _has_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:
-    """Whether members connect from temporary IPv6 addresses, which their certificates soon lack.
+    """Return whether members must accept peers from addresses that are not in the peers' certificates.
 
-    Members keep the setting when there are none, as removing it is a restart. One that runs without peers needs none.
+    That is needed if a host has temporary IPv6 addresses, which change after a certificate is issued. A single member
+    that already runs has no peers and does not need it. Members that have the setting keep it, because removing it
+    would need a restart. The result is always false if all member addresses are IPv4 addresses.
     """
     ips = [ip_of(spec.address) for spec in specs]
     if all(ip is not None and ip.version == 4 for ip in ips):
@@ -116,31 +122,35 @@ def _has_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[st
 
 
 def environment_of(observed: ObservedHost) -> t.Mapping[str, str]:
-    """What the server runs with, or would be started with; empty on a host without one, or with an unused package."""
+    """Return the environment that a host's server runs with, or would start with.
+
+    The result is empty if the host has no server, or only an unused server that a package has started.
+    """
     return {} if observed.unused else observed.environment or {}
 
 
 def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
-    """Whether a server has certificates of the collection."""
+    """Return whether a server with this environment uses certificates that the collection manages."""
     return _certificate_names.is_managed(environment, spec.config_dir.rstrip("/"))
 
 
 def inventory_address(spec: MemberSpec) -> str:
     """Return the address by which the inventory identifies a host.
 
-    By default, the host itself reports ``etcd_address``, so that counts only if Ansible has no address for the host.
+    That is the address that Ansible connects to. ``etcd_address`` is only the fallback for a loopback or invalid
+    address, because by default the host itself reports ``etcd_address``.
     """
     return spec.reached_at if is_host(spec.reached_at) and not is_loopback(spec.reached_at) else spec.address
 
 
 def _accepts_anybody(environment: t.Mapping[str, str]) -> bool:
-    """Whether clients connect with TLS, but without a certificate of their own."""
+    """Return whether a server serves clients over TLS without requiring a client certificate."""
     checks = environment.get("ETCD_TRUSTED_CA_FILE") or environment.get("ETCD_CLIENT_CERT_AUTH") == "true"
     return "https:" in environment.get("ETCD_LISTEN_CLIENT_URLS", "") and not checks
 
 
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """What is wrong with one host's variables for TLS."""
+    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield invalid("etcd_tls_names", name=name)
@@ -160,14 +170,19 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
-    """The value of ``etcd_tls``. If it is unset, only a new cluster that others can reach gets TLS. ``managed`` are the
-    hosts whose servers have certificates of the collection.
+    """Return the cluster's TLS mode: the value of ``etcd_tls``, or a default if that is unset.
+
+    An existing cluster keeps its mode. A new cluster gets TLS, unless it only uses loopback addresses or the user
+    provides the certificates.
+
+    :param running: the environment of each existing server, by host.
+    :param managed: the hosts whose servers use the collection's certificates.
     """
     first = specs[0]
     if first.tls:
         return first.tls
     if running:
-        # A member may have another listener of the user's, such as one without TLS on loopback.
+        # The advertised URLs decide, because the user may have added a listener, such as plain HTTP on loopback.
         advertised = [running[host].get("ETCD_ADVERTISE_CLIENT_URLS", "") for host in managed]
         if not advertised or any("https:" not in urls for urls in advertised):
             return NONE
@@ -178,4 +193,5 @@ def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t
 
 
 def _serving(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:
+    """Return the given hosts whose servers are healthy."""
     return tuple(host for host in hosts for local in [observed[host].local] if local is not None and local.healthy)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The systemd unit of a server, or its entry in a Procfile, and what settings need from it. Pure."""
+"""Render a server's systemd unit or Procfile entry, with the privileges that its settings require."""
 
 from __future__ import annotations
 
@@ -17,24 +17,26 @@ from ...module_utils._core.settings.container_mappings import volume_of
 from . import settings
 from .variables import MemberSpec, listen_address, listeners_of, str_list
 
-# --- What a server needs from its unit or container because of its settings ---
+# --- Privileges that a server's settings require from its unit or container ---
 
 LISTENING = ("listen-client-urls", "listen-client-http-urls", "listen-peer-urls", "listen-metrics-urls")
 
 _LOCKING = ("memory-mlock", "experimental-memory-mlock")
 _FIRST_UNPRIVILEGED_PORT = 1024
-# In lists, and in auth-token as jwt,pub-key=/path,priv-key=/path.
+# An absolute path in a setting's value, which may be a list or jwt,pub-key=/path,priv-key=/path (auth-token).
 _PATH = re.compile(r"(?:^|[,=])\s*(/[^,]*)")
 _HOME = re.compile(r"/(?:home|root|run/user)(?=/|\Z)")
 _TEMPORARY = re.compile(r"/+(?:tmp|var/tmp)(?=/|\Z)")
 
 
 class Needs(t.NamedTuple):
-    """What most servers do without, so that their units do not grant it.
+    """The privileges that a unit only grants if the server's settings require them.
 
-    ``locked_memory``: the database stays in memory. ``low_ports``: it listens on a port below 1024. ``all_files``: it
-    runs as root, and its settings name files that may belong to another user. ``homes`` and ``temporary``: it uses
-    files in home or temporary directories.
+    :ivar locked_memory: the server locks its database in memory.
+    :ivar low_ports: the server listens on a port below 1024.
+    :ivar all_files: the server runs as root, and its settings name files that may belong to another user.
+    :ivar homes: the server uses files in a home directory.
+    :ivar temporary: the server uses files in ``/tmp`` or ``/var/tmp``.
     """
 
     locked_memory: bool
@@ -45,7 +47,7 @@ class Needs(t.NamedTuple):
 
     @property
     def capabilities(self) -> tuple[str, ...]:
-        """The Linux capabilities for this, without ``CAP_``."""
+        """The names of the required Linux capabilities, without the ``CAP_`` prefix."""
         names = (
             ("NET_BIND_SERVICE", self.low_ports),
             ("DAC_OVERRIDE", self.all_files),
@@ -55,7 +57,7 @@ class Needs(t.NamedTuple):
 
 
 def needs_of(spec: MemberSpec) -> Needs:
-    """The needs of a valid spec."""
+    """Return the privileges that the server of a valid spec requires."""
     values = settings.environment({name: value for name, value in spec.settings.items() if name != "data-dir"})
     files = [path for value in values.values() for path in _PATH.findall(value)]
     programs = [] if spec.contained else [spec.config_dir, spec.release]
@@ -69,9 +71,10 @@ def needs_of(spec: MemberSpec) -> Needs:
 
 
 def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
-    """Warnings about what only the machine can grant, as a Procfile has no unit, and docker no ambient capabilities.
+    """Yield warnings about privileges that the deployment cannot grant, and about data in a container volume.
 
-    Also about data that another program on it deletes.
+    A Procfile has no unit and Docker has no ambient capabilities, so the host itself must allow locked memory or low
+    ports. A data directory in a container volume is at risk because pruning volumes deletes it.
     """
     if volume_of(spec.data_dir):
         yield (
@@ -91,18 +94,21 @@ def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
 
 
 def _low_ports(spec: MemberSpec) -> list[int]:
-    """The ports of its listeners that a process needs a capability for."""
+    """Return the sorted ports below 1024 that the server listens on."""
     ports = {listener.port for name in LISTENING for listener in listeners_of(spec, name)}
     return sorted(port for port in ports if port < _FIRST_UNPRIVILEGED_PORT)
 
 
 def is_temporary(path: str) -> bool:
-    """Whether a unit with ``PrivateTmp`` has something else there."""
+    """Return whether a path is in ``/tmp`` or ``/var/tmp``, which ``PrivateTmp`` hides from a unit."""
     return bool(_TEMPORARY.match(posixpath.normpath(path)))
 
 
 def hidden_directory(path: str) -> str:
-    """The directory above a path that units hide unless settings need it, such as ``/home``; empty if there is none."""
+    """Return the home or temporary directory that contains a path, such as ``/home``, or else an empty string.
+
+    The unit hides these directories from the server unless a setting needs them.
+    """
     match = _HOME.match(path) or _TEMPORARY.match(path)
     return match.group() if match else ""
 
@@ -113,7 +119,8 @@ def hidden_directory(path: str) -> str:
 _PROXIES = ("HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "all_proxy")
 
 
-# Below a directory of the service user, that user creates the directory: root would follow the user's links.
+# Below a directory that the service user owns, that user creates the directory, because root would follow the user's
+# symbolic links.
 _MAKE_LOG_DIR = (
     "ExecStartPre=+/bin/sh -c 'if find {parents} -maxdepth 0 -user {user} 2>/dev/null | grep -q .; then "
     "test -e {path} || exec chroot --userspec={user}:{group} / install -d -m 0700 {path}; exit; fi; "
@@ -128,14 +135,14 @@ TimeoutStopSec={limit}
 
 _CAPABILITY = "CapabilityBoundingSet=CAP_{0}\nAmbientCapabilities=CAP_{0}\n"
 
-# What differs between the engines: lines of [Unit], lines of [Service], and options of their "run".
+# For each container engine: lines for [Unit], lines for [Service], and options for the "run" command.
 _ENGINES = {
     "docker": ("Requires=docker.service\nAfter=docker.service\n", "Type=exec\n", ()),
     "podman": ("", "Type=notify\nNotifyAccess=all\nDelegate=yes\n", ("--sdnotify=container --cgroups=split",)),
 }
 
 
-_STOP = 60  # seconds in which a server has stopped
+_STOP = 60  # The time that a server has to stop, in addition to etcd_shutdown_wait.
 
 _PROCFILE = (
     "{service}: unset {proxies}; "
@@ -148,17 +155,17 @@ _NO_LOG_DIR = re.compile(r"/+$|/(dev|proc)(/|$)")
 
 
 def template(file: str) -> str:
-    """A file of ``units/``, in which values stand in braces."""
+    """Read a template from ``units/``, with its ``str.format`` placeholders unfilled."""
     return t.cast("bytes", pkgutil.get_data(__package__, f"units/{file}")).decode()
 
 
 def unit_text(file: str, **values: object) -> str:
-    """A file of ``units/``, filled in."""
+    """Render a template from ``units/`` with these values."""
     return template(file).format(**values)
 
 
 def unit_of(spec: MemberSpec) -> str:
-    """The text that starts the server of a valid spec."""
+    """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec."""
     if spec.deployment == "procfile":
         return _PROCFILE.format(service=spec.service, config_dir=spec.config_dir, proxies=" ".join(_PROXIES))
     seconds = spec.shutdown_wait
@@ -190,6 +197,10 @@ def _make_log_dir(path: str, user: str, group: str) -> str:
 
 
 def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str:
+    """Render the systemd unit that runs the server in a Docker or Podman container.
+
+    ``fence`` and ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
+    """
     unit_lines, service_lines, options = _ENGINES[spec.deployment]
     lines = [
         *options,
@@ -219,14 +230,20 @@ def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str
 
 
 def _limits(spec: MemberSpec, needs: Needs) -> t.Sequence[str]:
-    """The limits of a container. Docker gives capabilities only to root, so locked memory takes a limit there."""
+    """Return the container's ``--ulimit`` values: the user's limits, and an unlimited ``memlock`` if needed.
+
+    Docker grants capabilities only to root, so locking memory needs a raised limit there.
+    """
     is_needed = needs.locked_memory and spec.deployment == "docker"
     is_given = any(limit.startswith("memlock=") for limit in spec.container_limits)
     return [*(["memlock=-1:-1"] if is_needed and not is_given else []), *spec.container_limits]
 
 
 def _publish(spec: MemberSpec) -> list[str]:
-    """The ports of a container with a network of its own. The machine itself is a client, too."""
+    """Return the ``--publish`` options for the client and peer ports of a container in a bridge network.
+
+    The host itself can always reach the client port on loopback. A standby member publishes the client port only there.
+    """
     listen = listen_address(spec)
     # Engines publish "::" for IPv6 only, while a server that listens there also accepts IPv4.
     peers = ["[::]", "0.0.0.0"] if listen == "::" else [bracketed(listen)]
@@ -240,12 +257,12 @@ def _publish(spec: MemberSpec) -> list[str]:
 
 
 def _endpoint(spec: MemberSpec) -> str:
-    """Where etcdctl in the container reaches its server.
+    """Return the ``HOST:PORT`` at which etcdctl inside the container reaches the server.
 
-    On loopback if the server listens there, unless it has a certificate of the user, which seldom includes loopback.
+    A loopback address is preferred, unless the server uses the user's certificate, which rarely includes loopback.
     """
     listens = listeners_of(spec, "listen-client-urls")
-    plain = [listener for listener in listens if listener.scheme == "http"]  # preferred by the unit, too
+    plain = [listener for listener in listens if listener.scheme == "http"]  # the unit also prefers http
     # A server on all addresses also accepts IPv4, and a container may have no IPv6.
     places = [
         ("127.0.0.1" if listener.host in {"0.0.0.0", "::"} else listener.host, listener.port)
@@ -261,19 +278,19 @@ def _endpoint(spec: MemberSpec) -> str:
 
 
 def _mount(mount: str) -> str:
-    """A mount in full. It is read-only by default, and in the same place."""
+    """Expand a mount to ``SOURCE:TARGET:OPTIONS``. By default, the target is the source and the mount is read-only."""
     source, _colon, rest = mount.partition(":")
     target = rest or source
     return f"{source}:{target}" if ":" in target else f"{source}:{target}:ro"
 
 
 def _parted(option: str) -> list[str]:
-    """An option and its value, which may be separated by a space."""
+    """Split ``--option value`` into two words, and return any other option, such as ``--option=value``, as one word."""
     return option.split(None, 1) if re.match(r"[^=]*\s", option) else [option]
 
 
 def _word(text: str) -> str:
-    """A word for the shell, between the single quotes of a unit."""
+    """Quote a shell word, and escape it for use inside the single-quoted shell command of a systemd unit."""
     word = shlex.quote(text)
     for special, escaped in (("\\", "\\\\"), ("'", "\\'"), ("%", "%%"), ("$", "$$"), ("\n", "\\n")):
         word = word.replace(special, escaped)
@@ -281,9 +298,10 @@ def _word(text: str) -> str:
 
 
 def _written_dirs(spec: MemberSpec) -> list[str]:
-    """The directories that etcd writes to.
+    """Return the directories that etcd must be able to write: the data directory, and the parent of a separate WAL.
 
-    A log outside the data directory is created next to its final path and renamed, so its parent must be writable.
+    etcd creates a WAL directory next to its final path and then renames it, so the parent must be writable. If that
+    parent is ``/``, the WAL directory itself is returned instead.
     """
     log = str(spec.settings.get("wal-dir") or "").rstrip("/")
     if not log or f"{log}/".startswith(f"{spec.data_dir.rstrip('/')}/"):
@@ -293,7 +311,7 @@ def _written_dirs(spec: MemberSpec) -> list[str]:
 
 
 def _log_dirs(spec: MemberSpec) -> list[str]:
-    """The directories of etcd's log files and unix sockets."""
+    """Return the directories of etcd's log files and Unix sockets, except for ``/``, ``/dev`` and ``/proc``."""
     listed = (str_list(spec.settings.get(name)) for name in ("log-outputs", "listen-client-urls", "listen-peer-urls"))
     files = (re.sub(r"\Aunixs?://", "", item.strip()) for items in listed for item in items)
     places = (posixpath.dirname(file) for file in files if file.startswith("/"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables for authentication and users: what is wrong with them, and how they are shown without secrets. Pure."""
+"""Validate the variables for authentication and users, and mask their secrets. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .parse import TYPES, to_dict, to_list
 from .variables import MemberSpec
 
 MAX_COMMON_NAME_BYTES = 64
-"""The limit of X.509 for a common name, by which a client certificate names a user."""
+"""The X.509 limit for a common name. The common name of a client certificate is the name of the etcd user."""
 
 _HIDDEN = "***"
 _STATES = ("present", "absent")
@@ -24,7 +24,11 @@ _KNOWN = ("password", "certificate", *ACCESS, "state")
 
 
 def without_secrets(field: str, value: t.Any) -> t.Any:
-    """The value of a ``MemberSpec``'s field as results may have it. Unknown options of a user may be secrets, too."""
+    """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
+
+    This covers the password fields, passwords in ``release_sources`` URLs, and ``users``. Other fields are returned
+    unchanged.
+    """
     if field.endswith("password"):
         return _HIDDEN if value else ""
     if field == "release_sources":
@@ -41,13 +45,14 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
 
 
 def _without_secrets(user: t.Any) -> t.Any:
+    """Mask the password in one user's options, and all unknown options, which may be secrets too."""
     if not isinstance(user, dict):
         return _HIDDEN if user else None
     return {name: value if value in (None, "") or name in _KNOWN[1:] else _HIDDEN for name, value in user.items()}
 
 
 def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """``etcd_users`` as the module ``auth`` takes it. It has no faults."""
+    """Convert a valid ``etcd_users`` dictionary to the list of users that the module ``auth`` takes."""
     users = []
     for name, options in named.items():
         ranges = {access: [str(keys) for keys in to_list(options[access])] for access in ACCESS if access in options}
@@ -56,7 +61,7 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
 
 
 def user_faults(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """What is wrong with these variables of one cluster."""
+    """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster."""
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
         if any(getattr(spec, name) != getattr(first, name) for spec in specs):
@@ -89,6 +94,7 @@ def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _faults(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
+    """Yield a problem and its remedy for each error in one entry of ``etcd_users``."""
     if name == ROOT:
         yield "is not managed here.", "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that."
         return

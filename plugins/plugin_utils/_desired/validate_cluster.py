@@ -2,8 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates specs before any host is changed, and reports all errors at once: each host's own, and those of hosts
-together. Pure.
+"""Validate the specs of a cluster before any host is changed, and report all errors at once.
+
+This covers the errors of single hosts and the conflicts between hosts. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ from .variables import (
     str_list,
 )
 
-# The fields that all members of a cluster have in common.
+# The fields that must be equal on all members of a cluster.
 _COMMON = (
     *("bootstrap", "token", "discovery_protocol", "discovery_size", "dns_domain", "dns_service_name", "tls", "tls_dir"),
     *("upgrade_through", "allow_downgrade", "allow_downtime", "remove", "replace", "replace_lost", "switchover_to"),
@@ -43,7 +44,10 @@ _COMMON = (
 
 
 def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
-    """Validate the specs of one cluster."""
+    """Return all errors in the specs of one cluster, including conflicts between its hosts.
+
+    An error that several hosts share is reported once, with the names of those hosts.
+    """
     alike: dict[ValidationError, list[str]] = {}
     alone = len({spec.machine for spec in specs}) <= 1
     for spec in specs:
@@ -64,7 +68,10 @@ def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
 
 
 def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationError, ...]]:
-    """Find what hosts of different clusters must not share. Returns the errors by the names of both clusters."""
+    """Return the conflicts between different clusters, such as shared ports, directories or SRV records.
+
+    The result maps cluster names to errors. Each error is listed under every cluster that it involves.
+    """
     errors_by_cluster: dict[str, dict[ValidationError, None]] = {}
     resources_by_machine: dict[str, list[_Resources]] = {}
     shared_records = _shared_records(specs)
@@ -83,7 +90,12 @@ def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationE
 
 
 def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationError, ...]:
-    """Validate the specs for each step of an upgrade over several minor versions, the last of them as desired."""
+    """Return the errors in all steps of a multi-step upgrade.
+
+    It is also an error if two steps need different versions from the same release path or image.
+
+    :param steps: the cluster's specs for each version. The last step is the desired state.
+    """
     errors = [error for specs in steps for error in check(specs)]
     versions_by_place: dict[tuple[str, str], dict[str, None]] = {}
     for spec in (spec for specs in steps for spec in specs):
@@ -98,7 +110,7 @@ def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationEr
 def check_proxies(
     specs: t.Sequence[MemberSpec], proxies: t.Sequence[str], observed: t.Mapping[str, ObservedHost]
 ) -> tuple[ValidationError, ...]:
-    """Validate the specs of hosts that run a proxy instead of a member."""
+    """Return errors for the hosts in ``proxies`` whose deployment, installation or existing unit prevents a proxy."""
     errors = []
     for spec in (spec for spec in specs if spec.host in proxies):
         if observed[spec.host].files.unmanaged_proxy:
@@ -111,7 +123,10 @@ def check_proxies(
 
 
 def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
-    """Warnings about valid settings that may be mistakes. ``members`` is the number of hosts in the inventory."""
+    """Yield warnings about a valid cluster, such as an even number of members, missing TLS or risky settings.
+
+    :param members: the number of the cluster's hosts in the inventory.
+    """
     if members % 2 == 0:
         yield f"{members} members tolerate no more failures than {members - 1}"
     yield from user_warnings(specs[0].users)
@@ -131,7 +146,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
 
 
 def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Validate what the members of a cluster must have in common."""
+    """Yield errors for members that do not fit together in their variables, versions, data centers or listeners."""
     yield from _check_common_variables(specs)
     yield from _check_versions(specs)
     yield from check_datacenters(specs)
@@ -143,6 +158,7 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
 
 
 def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
+    """Yield an error for each cluster-wide variable whose value differs between members."""
     variables = variables_of_fields({})
     for attribute in _COMMON:
         values: dict[t.Any, list[str]] = {}
@@ -158,6 +174,7 @@ def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[Validat
 
 
 def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
+    """Yield an error if the desired versions are more than one minor version apart."""
     versions = {spec.host: Version.parse_or_none(spec.version) for spec in specs}
     lines = sorted({(version.major, version.minor) for version in versions.values() if version is not None})
     if lines and lines[-1] > (lines[0][0], lines[0][1] + 1):
@@ -166,8 +183,9 @@ def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError
 
 
 def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Find members that others cannot reach at their peer URL: each looks fine alone, but together they have no
-    quorum.
+    """Yield an error for each member whose listeners do not let other members reach its peer URL.
+
+    Such members each look fine alone, but together they have no quorum.
     """
     for spec in specs:
         listens = peer_listeners(spec)
@@ -180,7 +198,10 @@ def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
 
 
 def _shared_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[tuple[str, ...], ValidationError]]:
-    """Find clusters that share SRV records: etcd would treat all of the hosts as members of one cluster."""
+    """Yield the cluster names and an error for each group of clusters that use the same SRV records.
+
+    etcd would treat all of their hosts as members of one cluster.
+    """
     clusters_by_records: dict[tuple[str, str], dict[str, None]] = {}
     for spec in specs:
         if spec.bootstrap == "dns":
@@ -193,6 +214,12 @@ def _shared_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[tuple[str
 def _check_unique(
     specs: t.Sequence[MemberSpec], what: str, variable: str, keys: t.Sequence[str]
 ) -> t.Iterator[ValidationError]:
+    """Yield an error for each value in ``keys`` that several hosts share.
+
+    :param what: a description of the value for the message, such as "the peer URL".
+    :param variable: the variables that the error is about.
+    :param keys: one value for each spec, in the same order.
+    """
     specs_by_value: dict[str, list[MemberSpec]] = {}
     for spec, key in zip(specs, keys):
         specs_by_value.setdefault(key, []).append(spec)
@@ -205,7 +232,10 @@ def _check_unique(
 
 
 def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
-    """The addresses by which machines with a common one can be told apart; empty if there are none."""
+    """Describe the other addresses of machines that share one address, for use in a remedy.
+
+    Return an empty string if two of the hosts are the same machine, or if a host has no other address.
+    """
     addresses = {spec.host: [one for one in spec.machine.split()[1:] if one != spec.address] for spec in specs}
     if len({spec.machine for spec in specs}) < len(specs) or not all(addresses.values()):
         return ""
@@ -213,14 +243,15 @@ def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
 
 
 def _apart(specs: t.Sequence[MemberSpec]) -> tuple[list[MemberSpec], list[tuple[set[str], ValidationError]]]:
-    """The specs without those that have all in common with another one, and errors for these, with their clusters.
+    """Remove the specs that duplicate an earlier spec's machine, ports, service and directories.
 
-    Nobody has planned such members: their hosts are the same machine by mistake.
+    Such hosts are the same machine by mistake. Return the remaining specs, and the cluster names and an error for each
+    group of duplicates.
     """
     alike: dict[_Resources, list[MemberSpec]] = {}
     for spec in specs:
         resources = _resources_of(spec)
-        # They may listen at different addresses of the machine.
+        # Ignore the listen addresses: duplicates may listen on different addresses of the machine.
         alike.setdefault(resources._replace(host="", cluster="", listens=frozenset()), []).append(spec)
     errors = []
     for group in alike.values():
@@ -241,7 +272,7 @@ def _apart(specs: t.Sequence[MemberSpec]) -> tuple[list[MemberSpec], list[tuple[
 
 
 class _Resources(t.NamedTuple):
-    """What a server has for itself on its machine. Directories end with a slash."""
+    """The ports, service and directories that a server needs exclusively on its machine. Paths end with a slash."""
 
     host: str
     cluster: str
@@ -254,6 +285,7 @@ class _Resources(t.NamedTuple):
 
 
 def _resources_of(spec: MemberSpec) -> _Resources:
+    """Collect the listeners, service and directories that a spec's server occupies on its machine."""
     listens = frozenset((listener.host, listener.port) for name in LISTENING for listener in listeners_of(spec, name))
     return _Resources(
         spec.host,
@@ -268,6 +300,7 @@ def _resources_of(spec: MemberSpec) -> _Resources:
 
 
 def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[ValidationError]:
+    """Yield errors if two servers on the same machine conflict in their ports, service names or directories."""
     if first.machine != second.machine:
         return
     pair = f"{first.host} and {second.host} are on the same machine"
@@ -288,12 +321,16 @@ def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[V
 
 
 def _service_key(spec: MemberSpec) -> tuple[str, str, str]:
-    """What makes a service name unique: unit names belong to the machine, Procfile entries to their directory."""
+    """Return a key that is equal for two services on one machine if their names conflict.
+
+    Unit names must be unique on the machine, and Procfile entries only within their directory.
+    """
     own = posixpath.dirname(spec.config_dir) if spec.deployment == "procfile" else ""
     return "procfile" if own else "unit", spec.service, own
 
 
 def _data_directories(spec: MemberSpec) -> list[str]:
+    """Return the data directory, and the WAL directory if it is outside the data directory."""
     directories = [data_dir_of(spec)]
     if spec.settings.get("wal-dir") and not is_inside(str(spec.settings["wal-dir"]), directories[0]):
         directories.append(str(spec.settings["wal-dir"]))
@@ -301,5 +338,6 @@ def _data_directories(spec: MemberSpec) -> list[str]:
 
 
 def _serves_without_tls(spec: MemberSpec) -> bool:
+    """Return whether the server listens for clients with plain HTTP on an address other than loopback."""
     urls = str_list(settings_of(spec).get("listen-client-urls"))
     return any(url.startswith("http://") and not is_loopback(host_of(url)) for url in urls)

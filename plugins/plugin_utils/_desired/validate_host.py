@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates the variables of one host. Pure."""
+"""Validate the variables of one host. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -46,10 +46,11 @@ _VARIABLES_OF_NEEDED = {
 
 
 def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
-    """Validate one host's variables. Subjects are variable names only, so that hosts with the same error can be
-    grouped.
+    """Yield all errors in one host's variables.
 
-    ``alone``: the whole cluster runs on one machine.
+    The subjects of the errors do not include the host's name, so that hosts with the same error can be grouped.
+
+    :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
     yield from _check_words(spec)
     yield from _check_advertised(spec, alone=alone)
@@ -69,7 +70,7 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
 def dns_faults(
     *, domain: str, service_name: str, address: str, addresses: t.Sequence[str]
 ) -> t.Iterator[ValidationError]:
-    """Validate the variables that DNS records are made from."""
+    """Yield the errors in the variables from which a host's DNS records are built."""
     if not is_host_name(domain):
         yield invalid("etcd_dns_domain/invalid", domain=domain)
     if service_name and not re.match(rf"{LABEL}\Z", service_name):
@@ -84,7 +85,7 @@ def dns_faults(
 
 
 def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Validate the variables for DNS and discovery."""
+    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service."""
     version = Version.parse_or_none(spec.version)
     if spec.bootstrap == "dns":
         yield from dns_faults(
@@ -109,7 +110,7 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_registry(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Validate the registry's URLs and the token."""
+    """Yield the errors in the discovery service's URLs and in the discovery token."""
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
         yield invalid("etcd_discovery_endpoints", number=len(spec.discovery_endpoints))
@@ -128,6 +129,7 @@ def _check_registry(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_words(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens."""
     for variable, value, choices in (
         ("etcd_bootstrap", spec.bootstrap, BOOTSTRAPS),
         ("etcd_deployment", spec.deployment, DEPLOYMENTS),
@@ -151,19 +153,22 @@ def _check_words(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def check_line(variable: str, text: str) -> t.Iterator[ValidationError]:
-    """Validate text that becomes part of a line in a unit."""
+    """Yield an error if a string has control characters, which would break the unit line that it becomes part of."""
     if re.search(r"[\x00-\x1f\x7f]", text):
         yield invalid("control-characters", variable)
 
 
 def check_service(variable: str, name: str) -> t.Iterator[ValidationError]:
-    """Validate the name of a systemd service."""
+    """Yield an error if a systemd service name has invalid characters or ends with ``.service``."""
     if not _SERVICE.match(name) or name.endswith(".service"):
         yield invalid("service-name", variable, name=name)
 
 
 def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
-    """Validate a path that units and shells read."""
+    """Yield an error if a path is not safe to use in units and shell commands.
+
+    The path must be absolute and normalized, must not be ``/``, and must have no spaces or special characters.
+    """
     if path.strip("/") == "":
         yield invalid("directory/root", variable, path=path)
     elif not path.startswith("/") or posixpath.normpath(path) != path.rstrip("/"):
@@ -174,7 +179,10 @@ def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
 
 
 def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
-    """Validate that other hosts can use the addresses they get. ``dns_faults`` validates names for DNS records."""
+    """Yield an error for each configured address that other hosts must connect to but cannot, such as ``0.0.0.0``.
+
+    The syntax of names for DNS records is left to ``dns_faults``.
+    """
     by_dns = spec.bootstrap == "dns"
     advertised: tuple[tuple[str, t.Iterable[str], str], ...] = (
         (
@@ -209,6 +217,7 @@ def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[Validation
 
 
 def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield errors if the client or peer port is out of range, or if both ports are equal."""
     for variable, port in (("etcd_client_port", spec.client_port), ("etcd_peer_port", spec.peer_port)):
         if not 1 <= port <= 65535:
             yield invalid("port", variable, port=port)
@@ -217,6 +226,7 @@ def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory."""
     for variable, path in (
         ("etcd_data_dir", spec.data_dir),
         ("etcd_config_dir", spec.config_dir),
@@ -235,7 +245,7 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _written_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
-    """Further paths from settings that the unit makes writable for etcd."""
+    """Yield the variable and the path for each WAL directory or log file that the systemd unit makes writable."""
     if spec.deployment == "systemd":
         for name in ("wal-dir", "log-outputs"):
             paths = [item.strip() for item in str_list(spec.settings.get(name))]
@@ -243,6 +253,7 @@ def _written_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
 
 
 def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield errors for timeouts below their minimum, and for ``etcd_shutdown_wait`` without the login it needs."""
     for variable, seconds, least in (
         ("etcd_gate_timeout", spec.gate_timeout, 0),
         ("etcd_start_timeout", spec.start_timeout, 1),
@@ -255,6 +266,7 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield the errors in a container's image, network, directories, nameservers, mounts and options."""
     try:
         image = ImageName.parse(spec.release)
     except ValueError as error:
@@ -281,6 +293,7 @@ def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield an error for each item of ``etcd_container_options`` that is malformed or reserved for the unit."""
     for option in spec.container_options:
         name = re.split(r"[=\s]", option.strip())[0]
         if not name.startswith("-") or re.search(r"[\x00-\x08\x0b-\x1f\x7f]", option):
@@ -290,6 +303,10 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield the errors in ``etcd_version``, ``etcd_upgrade_through`` and ``etcd_settings``.
+
+    The last two are only checked if the version is supported.
+    """
     try:
         version = Version.parse(spec.version)
     except ValueError as error:
@@ -313,13 +330,15 @@ def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]
 
 
 def data_dir_of(spec: MemberSpec) -> str:
+    """Return the data directory: the ``data-dir`` setting if it is set, or else ``etcd_data_dir``."""
     return str(spec.settings.get("data-dir") or spec.data_dir)
 
 
 def is_inside(path: str, other: str) -> bool:
-    """Whether ``path`` is ``other`` or inside it."""
+    """Return whether ``path`` equals ``other`` or is below it. Symbolic links are not resolved."""
     return as_directory(path).startswith(as_directory(other))
 
 
 def as_directory(path: str) -> str:
+    """Normalize a path and end it with one slash, so that directories can be compared by prefix."""
     return posixpath.normpath(path).rstrip("/") + "/"

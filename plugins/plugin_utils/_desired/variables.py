@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables of a host as ``MemberSpec``, what follows from them, and which cluster the hosts of a run are. Pure."""
+"""Define ``MemberSpec``, derive etcd settings from it, and identify the cluster that hosts belong to."""
 
 from __future__ import annotations
 
@@ -21,32 +21,40 @@ from . import settings
 CONTAINERS = ("docker", "podman")
 
 READS_NEWER_DATA = "next-cluster-version-compatible"
-"""The setting with which 3.4 starts with the data of 3.5."""
+"""The setting that lets etcd 3.4 start with the data of 3.5."""
 
 ANY_SOURCE = ("peer-skip-client-san-verification", "experimental-peer-skip-client-san-verification")
-"""The setting with which a member accepts peers from addresses that are not in their certificates, and its name before
-3.6. No release starts with both."""
+"""The setting that makes a member accept peers from addresses that are not in their certificates.
+
+The second item is the setting's name before 3.6. No release starts if both names are set.
+"""
 
 MOST_LEARNERS = 64
-"""The limit of learners in clusters with data centers. Members with different limits would list different members."""
+"""The value of ``max-learners`` with two data centers.
+
+All members need the same limit, because members with different limits would have different member lists.
+"""
 
 CONNECT_OPTIONS = ("ca_path", "client_cert", "client_key")
-"""The options of modules that the variables ``etcd_connect_*`` set."""
+"""The module options that the variables ``etcd_connect_*`` set."""
 
 _LOOPBACK = {4: "127.0.0.1", 6: "::1"}
 
-# The members of a cluster as the variables describe them, and the hosts as observed, by name.
+# The specs of a cluster's members, and the observed state of each host by its inventory name.
 Specs = t.Sequence["MemberSpec"]
 ObservedHosts = t.Mapping[str, ObservedHost]
 
 
 @dataclasses.dataclass(frozen=True)
 class Connections:
-    """Whether a member's connections use TLS with certificates of the collection.
+    """How a member's connections use TLS with the collection's certificates.
 
-    ``clients`` are the schemes at its client port, ``peers`` is the one at its peer port. ``files``: it has
-    certificates; then ``client_trust`` and ``peer_trust`` are the digests of the authorities that it accepts, and
-    ``any_source`` tells whether it accepts peers from any address.
+    :ivar clients: the URL schemes on the client port.
+    :ivar peers: the URL scheme on the peer port.
+    :ivar files: the member has the collection's certificates. The remaining fields only apply in that case.
+    :ivar client_trust: the digest of the CA file for clients.
+    :ivar peer_trust: the digest of the CA file for peers.
+    :ivar any_source: the member accepts peers from addresses that are not in their certificates.
     """
 
     clients: tuple[str, ...] = ("http",)
@@ -59,11 +67,12 @@ class Connections:
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class MemberSpec:
-    """The variables of one host, evaluated and parsed. Each field comes from the variable ``etcd_`` and its name, or
-    from the one that ``parse.py`` or the role's ``__etcd_spec`` has for it.
+    """The variables of one host, templated and parsed.
 
-    Variables are evaluated in this order, each once: they must follow those that they use. Passwords are masked, and
-    ``backup_restic`` only has the names that are set.
+    Each field comes from the variable ``etcd_FIELD``, unless ``parse.py`` or the role's ``__etcd_spec`` names another
+    variable. The variables are evaluated once each, in the order of the fields, so a field must come after the fields
+    that its variable uses. Passwords are masked, and ``backup_restic`` has only the names of the variables that are
+    set.
     """
 
     cluster: str
@@ -158,9 +167,9 @@ class MemberSpec:
     auth_new_password: str = ""
     users: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
 
-    # These come from no variable. ``machine`` is equal for hosts on the same machine. ``newer_data``: the member's data
-    # may be of the next minor version. ``stands_by``: its data center does, so it stays a learner.
-    # ``had_learners``: its cluster was in two data centers.
+    # These fields do not come from variables. ``machine`` is equal for hosts on the same machine. ``newer_data`` means
+    # that the member's data may be from the next minor version. ``stands_by`` marks a standby member, which stays a
+    # learner. ``had_learners`` means that the cluster previously had two data centers.
     host: str
     machine: str
     connections: Connections = Connections()
@@ -170,22 +179,22 @@ class MemberSpec:
 
     @property
     def manages_users(self) -> bool:
-        """Whether there is something to do for authentication or users, besides logging in."""
+        """Whether the variables ask to turn authentication on or off, manage users, or change the password."""
         return self.auth is not None or bool(self.users) or bool(self.auth_password and self.auth_new_password)
 
     @property
     def contained(self) -> bool:
-        """Whether it runs in a container. Its release is an image then."""
+        """Whether the server runs in a container, in which case ``release`` is the name of an image."""
         return self.deployment in CONTAINERS
 
     @property
     def managed_release(self) -> bool:
-        """Whether the role installs the release or image, rather than something else."""
+        """Whether the role installs the release or image, instead of using a package or an existing binary."""
         return self.contained or self.install == "release"
 
     @property
     def missing_package(self) -> str:
-        """The package that is needed and that the distribution lacks: ``etcd``, or a container engine."""
+        """The required package that the distribution lacks (``etcd`` or a container engine), or an empty string."""
         if self.contained:
             needed_package = self.deployment if self.engine_install else ""
         else:
@@ -194,19 +203,20 @@ class MemberSpec:
 
     @property
     def own_addresses(self) -> tuple[str, ...]:
-        """The IP addresses of its name, as far as the inventory has them."""
+        """The IP addresses for the host's DNS records, as far as the inventory provides them."""
         return served_addresses(self.dns_addresses, self.reached_at)
 
     @property
     def expected_addresses(self) -> tuple[str, ...]:
-        """The IP addresses that its name must resolve to. In a DNS that is managed elsewhere, only ``dns_addresses``
-        count.
+        """The IP addresses that the host's name must resolve to.
+
+        If the collection does not manage the DNS server, only ``dns_addresses`` are expected.
         """
         return self.own_addresses if self.dns_hosts else self.dns_addresses
 
     @property
     def protocol(self) -> str:
-        """The discovery protocol: the configured one, or the version's default."""
+        """The configured discovery protocol, or else ``v3`` from etcd 3.6 on and ``v2`` before."""
         version = Version.parse_or_none(self.version)
         return self.discovery_protocol or ("v3" if version is None or version >= (3, 6, 0) else "v2")
 
@@ -217,13 +227,16 @@ def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def listen_address(spec: MemberSpec) -> str:
-    """The IP address on which the server listens, or on which the ports of its container are published."""
+    """Return the IP address on which the server listens, or on which its container's ports are published.
+
+    That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else the wildcard address.
+    """
     named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
     return spec.listen_address or (spec.address if ip_of(spec.address) else named)
 
 
 def own_settings(spec: MemberSpec) -> dict[str, object]:
-    """The settings that follow from other variables of the role."""
+    """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied."""
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
         listen = "::" if ":" in listen else "0.0.0.0"  # inside the container; the unit publishes the ports
@@ -239,16 +252,16 @@ def own_settings(spec: MemberSpec) -> dict[str, object]:
         "listen-peer-urls": [_url(listen, spec.peer_port, spec.connections.peers)],
         **(_tls_settings(spec) if spec.connections.files else {}),
         **({READS_NEWER_DATA: True} if spec.newer_data else {}),
-        # A member reads its log again when it starts, and exits on more learners than it allows.
+        # A member replays its WAL when it starts, and exits if that has more learners than the limit allows.
         **({"max-learners": MOST_LEARNERS} if spec.datacenter or spec.had_learners else {}),
     }
 
 
 def settings_of(spec: MemberSpec) -> dict[str, object]:
-    """All settings of the member.
+    """Return all settings of a member: the role's settings, overridden by ``etcd_settings``.
 
-    One that stands by serves clients on its own machine only: others would have to send each request again, as learners
-    refuse most. It has no limit of space, since its alarm would stop all writes of the cluster.
+    A standby member serves clients on loopback only, because learners reject most requests and remote clients would
+    have to retry them. It also has no space quota, because its NOSPACE alarm would stop all writes in the cluster.
     """
     merged = settings.merge(own_settings(spec), spec.settings)
     if not spec.stands_by:
@@ -261,12 +274,16 @@ def settings_of(spec: MemberSpec) -> dict[str, object]:
 
 
 def certificate_directory(config_dir: str) -> str:
-    """The directory of an instance with the keys and certificates that the collection manages."""
+    """Return the directory on the host for the keys and certificates that the collection manages for an instance."""
     return f"{config_dir.rstrip('/')}/tls"
 
 
 def _tls_settings(spec: MemberSpec) -> dict[str, object]:
-    """Files of authorities are named after their content: other authorities are other settings, and are rolled out."""
+    """Return the etcd settings that enable mutual TLS with the collection's certificates.
+
+    The names of the CA files contain a digest of their content. A change of CAs therefore changes a setting, which
+    causes a rolling restart.
+    """
     directory = certificate_directory(spec.config_dir)
     any_source = spec.connections.any_source and not any(name in spec.settings for name in ANY_SOURCE)
     return {
@@ -283,17 +300,17 @@ def _tls_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def any_source_setting(version: str) -> str:
-    """The name of ``ANY_SOURCE`` in this release."""
+    """Return the name that ``peer-skip-client-san-verification`` has in this etcd version."""
     return ANY_SOURCE[1] if version.startswith(("3.4.", "3.5.")) else ANY_SOURCE[0]
 
 
 def accepts_any_source(environment: t.Mapping[str, str]) -> bool:
-    """Whether a server with this environment accepts peers from any address."""
+    """Return whether a server with this environment accepts peers from addresses not in their certificates."""
     return any(environment.get(settings.environment_variable(name)) == "true" for name in ANY_SOURCE)
 
 
 def peer_url(spec: MemberSpec) -> str:
-    """The member's peer URL, with the scheme that it uses on this port."""
+    """Return the member's advertised peer URL, with the scheme of its listener on the peer port."""
     best = min(
         peer_listeners(spec),
         key=lambda listener: (listener.host != spec.address, is_loopback(listener.host)),
@@ -303,12 +320,18 @@ def peer_url(spec: MemberSpec) -> str:
 
 
 def plain_name(name: str) -> str:
-    """A host's name, normalised: etcd derives IDs from the spelling in DNS records."""
+    """Normalize a host name to lower case without a trailing dot.
+
+    The spelling matters because etcd derives IDs from the names in DNS records.
+    """
     return name.lower().rstrip(".")
 
 
 def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, ...]:
-    """The addresses for a host's DNS records: those given, or the one that Ansible connects to if others can use it."""
+    """Return the IP addresses for a host's DNS records: ``addresses``, or else the address that Ansible connects to.
+
+    The fallback ``reached_at`` is ignored if it is a host name, a loopback address or a link-local address.
+    """
     if addresses:
         return tuple(addresses)
     ip = ip_of(reached_at)
@@ -316,17 +339,17 @@ def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, 
 
 
 def str_list(value: object) -> list[str]:
-    """A list setting as a list, from a list or comma-separated text."""
+    """Convert a setting's value, which is a list, a comma-separated string or ``None``, to a list of strings."""
     if value is None:
         return []
     return [str(item) for item in value] if isinstance(value, (list, tuple)) else str(value).split(",")
 
 
-# --- where it listens -----------------------------------------------------------------------------------------------
+# --- Listeners ---
 
 
 class DesiredListener(t.NamedTuple):
-    """A listener of a server."""
+    """The scheme, host and port of a URL that a server is to listen on."""
 
     scheme: str
     host: str
@@ -334,7 +357,10 @@ class DesiredListener(t.NamedTuple):
 
 
 def listeners_of(spec: MemberSpec, name: str) -> list[DesiredListener]:
-    """The listeners of this setting. Invalid URLs are skipped here and reported by the validation of settings."""
+    """Parse the URLs of a member's setting, such as ``listen-peer-urls``, into listeners.
+
+    URLs without a valid host and port are skipped. The validation of settings reports invalid URLs.
+    """
     listeners = []
     for url in str_list(settings_of(spec).get(name)):
         with contextlib.suppress(ValueError):
@@ -345,7 +371,7 @@ def listeners_of(spec: MemberSpec, name: str) -> list[DesiredListener]:
 
 
 def peer_listeners(spec: MemberSpec) -> list[DesiredListener]:
-    """The listeners for peers on ``etcd_peer_port``."""
+    """Return the listeners in ``listen-peer-urls`` that use ``etcd_peer_port``."""
     return [listener for listener in listeners_of(spec, "listen-peer-urls") if listener.port == spec.peer_port]
 
 
@@ -354,13 +380,13 @@ def _url(address: str, port: int, scheme: str = "http") -> str:
     return f"{scheme}://{address if ip is None else bracketed(str(ip))}:{port}"
 
 
-# --- Which cluster the hosts of a run are ---
+# --- The identity of the cluster that hosts belong to ---
 
 
 def ids_of(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
-    """The IDs that the cluster of these hosts has had, the present one first.
+    """Return the current ID of the hosts' cluster, followed by the previous IDs that its hosts have recorded.
 
-    A host may have data that another cluster has left there, so the ID of most hosts counts.
+    A host may have leftover data of another cluster, so the current ID is the ID that most hosts have.
     """
     counted = collections.Counter(filter(None, map(cluster_id_of, observed)))
     present = counted.most_common(1)[0][0] if counted else ""
@@ -369,7 +395,11 @@ def ids_of(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
 
 
 def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
-    """The cluster that members' answers and data show, or that the hosts are for."""
+    """Build the ``Identity`` of a cluster: its IDs, peer addresses and member names.
+
+    The addresses and names come from the specs, and from the data and member lists of hosts with the current cluster
+    ID.
+    """
     ids = ids_of([observed[spec.host] for spec in specs])
     urls = [
         f"http://{bracketed(address)}:{spec.peer_port}"
@@ -389,7 +419,10 @@ def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
 
 
 def cluster_id_of(host: ObservedHost) -> str:
-    """The ID that a member answers with, or that is in its data; empty if only a package has started it."""
+    """Return the cluster ID that a host's server reports, or else the cluster ID in its data.
+
+    Return an empty string for an unused server that only a package has started.
+    """
     if host.unused:
         return ""
     status = host.local.status if host.local is not None else None

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What members reject: etcd, whose verifier is that of Go, and OpenSSL, which modules use on the hosts. No I/O.
+"""Find out why members would reject a certificate or a CA.
 
-Both are stricter than ``cryptography``, which reads certificates here.
+etcd verifies certificates with Go's library, and the modules on the hosts use OpenSSL. Both are stricter than
+``cryptography``, which reads the certificates on the controller. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ import typing as t
 
 from ....module_utils._core.address import ip_of
 
-with contextlib.suppress(ImportError):  # see certificates
+with contextlib.suppress(ImportError):  # see the same import in certificates.py
     from cryptography import x509
     from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
     from cryptography.x509.oid import ExtendedKeyUsageOID, ExtensionOID
@@ -31,7 +32,7 @@ with contextlib.suppress(ImportError):  # see certificates
         ExtensionOID.POLICY_CONSTRAINTS,
         ExtensionOID.POLICY_MAPPINGS,
     }
-    # With one of these marked as critical, etcd does not read the file.
+    # etcd cannot read a certificate that marks one of these extensions as critical.
     _NEVER_CRITICAL = {
         ExtensionOID.AUTHORITY_INFORMATION_ACCESS,
         ExtensionOID.AUTHORITY_KEY_IDENTIFIER,
@@ -40,7 +41,7 @@ with contextlib.suppress(ImportError):  # see certificates
     _NAMES_KNOWN_TO_GO = (x509.DNSName, x509.IPAddress, x509.RFC822Name, x509.UniformResourceIdentifier)
 
 _CURVES = ("secp224r1", "secp256r1", "secp384r1", "secp521r1")
-_LEAST_RSA = 2048  # bits; distributions set the security level 2 of OpenSSL
+_LEAST_RSA = 2048  # required by OpenSSL's security level 2, which distributions set
 _RSA_PSS = "1.2.840.113549.1.1.10"
 _BROKEN_DIGESTS = ("md5", "sha1")
 
@@ -48,7 +49,7 @@ E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
 def unreadable(certificate: x509.Certificate) -> str:
-    """Why etcd would not start with a file that has this certificate; empty if it can read it."""
+    """Return why etcd would fail to parse this certificate at startup, or an empty string if etcd can parse it."""
     if certificate.serial_number < 0:
         return "its serial number is negative"
     for extension in certificate.extensions:
@@ -62,11 +63,12 @@ def unreadable(certificate: x509.Certificate) -> str:
 
 
 def signing_problem(authority: x509.Certificate) -> str:
-    """Why members reject what an authority signs for them; empty if they accept it."""
+    """Return why members would reject certificates that this CA signs, or an empty string if they accept them."""
     return unreadable(authority) or _extension_problem(authority) or _key_problem(authority)
 
 
 def _extension_problem(authority: x509.Certificate) -> str:
+    """Return why a CA's subject or extensions make it unusable for members, or an empty string."""
     usage, purposes = extension_of(authority, x509.KeyUsage), extension_of(authority, x509.ExtendedKeyUsage)
     if not authority.subject.rdns:
         return "it has no name"
@@ -81,6 +83,7 @@ def _extension_problem(authority: x509.Certificate) -> str:
 
 
 def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
+    """Return whether Go's verifier handles an extension, which it must if the extension is critical."""
     if isinstance(extension.value, x509.NameConstraints):
         return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))
     if isinstance(extension.value, x509.SubjectAlternativeName):
@@ -89,6 +92,7 @@ def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
 
 
 def _key_problem(authority: x509.Certificate) -> str:
+    """Return why the type or size of a CA's key makes it unusable for members, or an empty string."""
     key = authority.public_key()
     if isinstance(key, rsa.RSAPublicKey):
         kind = getattr(authority, "public_key_algorithm_oid", None)  # since version 43 of cryptography
@@ -104,9 +108,11 @@ def _key_problem(authority: x509.Certificate) -> str:
 
 
 def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
-    """Why others reject a member with this certificate; empty if they accept it.
+    """Return why clients or peers would reject a member's certificate, or an empty string if they accept it.
 
-    :param connects: whether the member also connects to others with it.
+    This checks that etcd can parse the certificate, its signature hash, and its extended key usage.
+
+    :param connects: whether the member also uses the certificate as a client certificate.
     """
     problem, usages = unreadable(certificate), extension_of(certificate, x509.ExtendedKeyUsage)
     if problem:
@@ -122,7 +128,7 @@ def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
 
 
 def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:
-    """The names for which an authority may not sign certificates."""
+    """Yield the host names and addresses for which a CA's name constraints forbid certificates."""
     constraints = extension_of(authority, x509.NameConstraints)
     if constraints is None:
         return
@@ -136,8 +142,9 @@ def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Ite
 
 
 def _is_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
-    """Whether one of the subtrees of name constraints includes a name. With a dot before it, a domain has only those
-    below it.
+    """Return whether a name is within any of the subtrees of a name constraint.
+
+    A domain with a leading dot matches only its subdomains.
     """
     for subtree in subtrees:
         if isinstance(name, x509.IPAddress) and isinstance(subtree, x509.IPAddress):
@@ -151,14 +158,14 @@ def _is_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) ->
 
 
 def _may_be_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
-    """Whether a wildcard includes the domain of one of the subtrees."""
+    """Return whether a wildcard name, such as ``*.example.com``, matches the domain of any of the subtrees."""
     domains = {subtree.value.lower().lstrip(".") for subtree in subtrees if isinstance(subtree, x509.DNSName)}
     parent = name.value.lower()[2:] if isinstance(name, x509.DNSName) and name.value.startswith("*.") else ""
     return bool(parent) and parent in {domain.partition(".")[2] for domain in domains}
 
 
 def extension_of(certificate: x509.Certificate, kind: type[E]) -> E | None:
-    """An extension of a certificate; ``None`` if it has none of this kind."""
+    """Return the value of a certificate's extension of the class ``kind``, or ``None`` if it has no such extension."""
     try:
         return certificate.extensions.get_extension_for_class(kind).value
     except x509.ExtensionNotFound:
@@ -166,7 +173,7 @@ def extension_of(certificate: x509.Certificate, kind: type[E]) -> E | None:
 
 
 def general_name(name: str) -> x509.GeneralName:
-    """A host name or an IP address as certificates have it."""
+    """Convert an IP address or a host name to an X.509 ``IPAddress`` or ``DNSName``."""
     try:
         return x509.IPAddress(ipaddress.ip_address(name))
     except ValueError:
@@ -174,10 +181,11 @@ def general_name(name: str) -> x509.GeneralName:
 
 
 def _subtrees(constraints: x509.NameConstraints) -> tuple[x509.GeneralName, ...]:
+    """Return both the permitted and the excluded subtrees of name constraints."""
     return (*(constraints.permitted_subtrees or ()), *(constraints.excluded_subtrees or ()))
 
 
 def _name_of(extension: x509.Extension[t.Any]) -> str:
-    """The name of an extension, or its number if it has none."""
+    """Return the name of an extension, or its dotted OID if the name is unknown."""
     name = getattr(extension.oid, "_name", "")
     return extension.oid.dotted_string if name in ("", "Unknown OID") else name

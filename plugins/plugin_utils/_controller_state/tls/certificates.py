@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Certificate authorities, and the certificates that they sign. No I/O.
+"""Create, sign and inspect CAs and certificates. This module does no I/O.
 
-Certificates of members have no subject: with users, etcd's gateway would take a subject's common name for the name of a
-user. Their names are in the extension that clients and etcd compare.
+Member certificates have no subject, because with authentication enabled, etcd's gRPC gateway would treat the common
+name as a user name. Their names are in the subject alternative names (SANs), which clients and etcd verify.
 """
 
 from __future__ import annotations
@@ -22,31 +22,34 @@ from ....module_utils._core.address import ip_of
 from ..._desired.errors import fatal
 from .acceptance import extension_of, general_name, rejected_names, signing_problem
 
-with contextlib.suppress(ImportError):  # ansible-core brings it; tools that only read the documentation may lack it
+# ansible-core depends on cryptography, but tools that only read the documentation may lack it.
+with contextlib.suppress(ImportError):
     from cryptography import x509
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
     from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-    # A turn asks for the same one for each host, and to check an RSA key takes as long as to sign with it.
+    # A turn loads the same key for each host, and validating an RSA key takes as long as signing with it.
     _read_key = functools.lru_cache(maxsize=16)(serialization.load_pem_private_key)
 
 AUTHORITY_LIFE = dt.timedelta(days=20 * 365)
 LIFE = dt.timedelta(days=3 * 365)
-# Clocks of hosts differ, and some are set only after the first start.
+# Certificates are backdated, because the clocks of hosts differ and some are only set after the first start.
 EARLIER = dt.timedelta(days=1)
 
-_LONGEST_NAME = 48  # in bytes; a common name has up to 64, and there is a digest in it
+_LONGEST_NAME = 48  # a common name has at most 64 bytes, and a digest is appended
 
-_SERIALS = 2**159  # the longest have 20 bytes, with a sign
+_SERIALS = 2**159  # a serial number is a signed integer of at most 20 bytes
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 
 
 @dataclasses.dataclass(frozen=True)
 class Authority:
-    """An authority that can sign. ``chain`` follows each certificate that it signs, for clients that only trust the
-    previous authority, or the root of an intermediate one.
+    """A CA certificate with its private key.
+
+    :ivar chain: the certificates to append to each signed certificate, for clients that trust only the previous CA, or
+        only the root of an intermediate CA.
     """
 
     certificate: x509.Certificate
@@ -55,7 +58,11 @@ class Authority:
 
 
 def make_authority(name: str, now: dt.datetime) -> Authority:
-    """A new authority with a key of its own. Its name is unique: clients look for the issuer by name."""
+    """Generate a self-signed CA with a new P-256 key.
+
+    The common name is ``name`` followed by a digest of the key. It must be unique because clients look up issuers by
+    name.
+    """
     key = ec.generate_private_key(ec.SECP256R1())
     public_key = key.public_key()
     short = name.encode()[:_LONGEST_NAME].decode(errors="ignore")
@@ -65,15 +72,15 @@ def make_authority(name: str, now: dt.datetime) -> Authority:
 
 
 def is_generated(authority: x509.Certificate) -> bool:
-    """Whether ``make_authority`` has made it, and not a company or another tool."""
+    """Return whether ``make_authority`` generated this CA, judging by the key digest in its common name."""
     return common_name(authority).endswith(f" {_unique(authority.public_key())}")
 
 
 def renewed(authority: Authority, now: dt.datetime) -> Authority:
-    """Return the same CA for another lifetime. All certificates that it has signed stay valid.
+    """Return the same CA with a new validity period. All certificates that it has signed stay valid.
 
-    The path length, name constraints and extended key usage stay, because they limit what the CA can sign. The serial
-    number stays, because certificates of some tools name it and OpenSSL compares it.
+    The path length, name constraints and extended key usage are kept, because they limit what the CA can sign. The
+    serial number is kept, because certificates from some tools refer to it and OpenSSL compares it.
     """
     former = authority.certificate
     own = _identity_of(former)
@@ -94,7 +101,10 @@ def renewed(authority: Authority, now: dt.datetime) -> Authority:
 
 
 def cross_sign(authority: Authority, successor: Authority, now: dt.datetime) -> x509.Certificate:
-    """A certificate of the ``successor`` that ``authority`` signed: clients of the old one accept the new one by it."""
+    """Return a CA certificate for ``successor`` that is signed by ``authority`` and expires with ``authority``.
+
+    With this certificate in the chain, clients that trust only the old CA accept certificates from the new CA.
+    """
     old = authority.certificate
     return _authority_certificate(
         _identity_of(successor.certificate), _identity_of(old), authority.key, now, not_after(old) - now
@@ -102,23 +112,26 @@ def cross_sign(authority: Authority, successor: Authority, now: dt.datetime) -> 
 
 
 def accepts_successor(chain: t.Sequence[x509.Certificate]) -> bool:
-    """Whether clients of an authority accept another one that it has signed.
+    """Return whether the path length constraints of a CA and its issuers allow the CA to cross-sign another CA.
 
-    Many authorities of companies and tools may only sign certificates of servers and clients (a path length of 0).
+    Many CAs of companies and tools have a path length of 0, so they can only sign server and client certificates.
 
-    :param chain: the authority, its issuers in order, and any others.
+    :param chain: the CA first, followed by its issuers and any other certificates.
     """
     lengths = map(_path_length, _with_issuers(chain))
     return all(length is None or length > authorities_below for authorities_below, length in enumerate(lengths))
 
 
 def intermediates(chain: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
-    """The first authority and its issuers, without the root: what a client needs that only trusts that."""
+    """Return the first CA of ``chain`` and its issuers, without the self-signed root.
+
+    A client that trusts only the root needs these certificates.
+    """
     return tuple(certificate for certificate in _with_issuers(chain) if certificate.issuer != certificate.subject)
 
 
 def _with_issuers(chain: t.Sequence[x509.Certificate]) -> list[x509.Certificate]:
-    """The first authority, and those of the others that are its issuers, in any order."""
+    """Return the first certificate and then its issuers up to the root, picked from the unordered rest of ``chain``."""
     issuers, others = [chain[0]], list(chain[1:])
     while issuers[-1].issuer != issuers[-1].subject:
         issuer = next((other for other in others if is_issuer(other, issuers[-1])), None)
@@ -130,7 +143,7 @@ def _with_issuers(chain: t.Sequence[x509.Certificate]) -> list[x509.Certificate]
 
 
 def _path_length(authority: x509.Certificate) -> int | None:
-    """How many authorities may stand between this one and a server's certificate; ``None`` for any number."""
+    """Return how many intermediate CAs may follow this CA in a chain, or ``None`` if there is no limit."""
     constraints = extension_of(authority, x509.BasicConstraints)
     return constraints.path_length if constraints else None
 
@@ -144,10 +157,13 @@ def sign(
     server: bool = True,
     common_name: str = "",
 ) -> str:
-    """A certificate for a host's public key, with its chain, in PEM format.
+    """Issue a certificate for a public key, and return it in PEM format followed by the CA's chain.
 
-    :param names: host names and IP addresses that it is valid for.
-    :raises InvalidInput: the authority may not sign for one of them.
+    :param public_key: the key in PEM format.
+    :param names: the host names and IP addresses for the subject alternative names.
+    :param server: whether the certificate is valid for servers. It is always valid for clients.
+    :param common_name: the subject's common name. By default, the certificate has no subject.
+    :raises InvalidInput: the CA's name constraints forbid one of the names.
     """
     names = sorted(set(names))
     check_names(authority.certificate, names)
@@ -177,9 +193,9 @@ def sign(
 
 
 def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
-    """All certificates in a text.
+    """Parse all PEM certificates in a string.
 
-    :raises ValueError: there is none, or one cannot be read.
+    :raises ValueError: the string has no certificate, or a certificate cannot be parsed.
     """
     try:
         loaded = tuple(x509.load_pem_x509_certificate(block.encode()) for block in _PEM.findall(text))
@@ -191,7 +207,7 @@ def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
 
 
 def readable_certificates(text: str | None) -> tuple[x509.Certificate, ...]:
-    """All certificates in a text; none if one of them cannot be read."""
+    """Parse all PEM certificates in a string, or return an empty tuple if any certificate cannot be parsed."""
     try:
         return read_certificates(text or "")
     except ValueError:
@@ -199,17 +215,18 @@ def readable_certificates(text: str | None) -> tuple[x509.Certificate, ...]:
 
 
 def make_key() -> tuple[str, str]:
-    """A new private key and its public half, in PEM format."""
+    """Generate a P-256 key pair, and return the private key and the public key in PEM format."""
     key = ec.generate_private_key(ec.SECP256R1())
     public = key.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
     return key_text(key), public.decode()
 
 
 def read_authority(certificates: str, key: str, now: dt.datetime, *, path: str) -> Authority:
-    """An authority from its files. Its own certificate comes first.
+    """Load a CA from the PEM contents of its certificate file and its key file.
 
-    :param path: the certificate's file, for messages.
-    :raises InvalidInput: it is not an authority, it has expired, or the key does not fit.
+    :param certificates: the CA's own certificate, optionally followed by its issuers.
+    :param path: the name of the certificate file, for messages.
+    :raises InvalidInput: a file cannot be parsed, ``check_authority`` rejects the CA, or the key does not match.
     """
     try:
         chain = read_certificates(certificates)
@@ -227,7 +244,11 @@ def read_authority(certificates: str, key: str, now: dt.datetime, *, path: str) 
 
 
 def check_authority(certificate: x509.Certificate, now: dt.datetime, *, path: str) -> None:
-    """:raises InvalidInput: members would reject what the authority signs."""
+    """Check that a certificate belongs to a CA that is valid now and whose certificates members would accept.
+
+    :param path: the name of the certificate file, for messages.
+    :raises InvalidInput: the CA cannot be used.
+    """
     try:
         constraints = extension_of(certificate, x509.BasicConstraints)
     except ValueError as error:
@@ -244,19 +265,22 @@ def check_authority(certificate: x509.Certificate, now: dt.datetime, *, path: st
 
 
 def check_names(authority: x509.Certificate, names: t.Iterable[str]) -> None:
-    """:raises InvalidInput: the authority may only sign for other names."""
+    """Check that a CA's name constraints allow certificates for all of these names.
+
+    :raises InvalidInput: a name is not allowed.
+    """
     rejected = ", ".join(rejected_names(authority, names))
     if rejected:
         raise fatal("authority/names", name=authority.subject.rfc4514_string(), rejected=rejected)
 
 
 def write_authority(authority: Authority) -> tuple[str, str]:
-    """The texts of the two files that ``read_authority`` reads."""
+    """Serialize a CA, and return its certificate and its unencrypted key in PEM format. No file is written."""
     return to_pem(authority.certificate), key_text(authority.key)
 
 
 def key_text(key: t.Any) -> str:
-    """A private key in PEM format."""
+    """Serialize a private key as unencrypted PKCS #8 in PEM format."""
     encoded: bytes = key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
@@ -272,13 +296,14 @@ def replacement_reason(
     keeps: t.Sequence[x509.Certificate] = (),
     renews: bool = True,
 ) -> str:
-    """Why a certificate must be replaced; empty where it need not.
+    """Return why a certificate must be replaced, such as "is missing", or an empty string if it can stay.
 
-    :param text: what the host has, ``None`` for no file.
-    :param names: what it must be valid for; it may have more.
-    :param keeps: other authorities of which a certificate stays as long as it is valid, as a new one would not be
-        accepted yet.
-    :param renews: whether to replace one that is past half of its lifetime.
+    :param text: the content of the certificate file, or ``None`` if there is no file.
+    :param names: the names that the certificate must be valid for. It may have more names.
+    :param authority: the CA that should have issued the certificate.
+    :param keeps: other CAs whose certificates stay until they expire, because a certificate from ``authority`` would
+        not be accepted yet.
+    :param renews: whether to replace a certificate that is past half of its lifetime.
     """
     if not text:
         return "is missing"
@@ -301,7 +326,7 @@ def replacement_reason(
 
 
 def validity_problem(certificate: x509.Certificate, now: dt.datetime) -> str:
-    """Why a certificate is not valid now; empty if it is."""
+    """Describe how a certificate has expired or is not valid yet, or return an empty string if it is valid ``now``."""
     if not_after(certificate) <= now:
         return f"expired on {not_after(certificate):%Y-%m-%d}"
     if not_before(certificate) > now:
@@ -310,22 +335,22 @@ def validity_problem(certificate: x509.Certificate, now: dt.datetime) -> str:
 
 
 def is_broken(text: str | None, now: dt.datetime) -> bool:
-    """Whether no connection can be made with the certificate: it is missing, cannot be read, or is not valid now."""
+    """Return whether a PEM certificate is missing, cannot be parsed, or is outside its validity period."""
     chain = readable_certificates(text)
     return not chain or bool(validity_problem(chain[0], now))
 
 
 def has_key(text: str, public_key: str) -> bool:
-    """Whether the first certificate in a text is for this public key.
+    """Return whether the first certificate in a PEM string is for this public key.
 
-    :raises ValueError: one of them cannot be read.
+    :raises ValueError: the certificate or the key cannot be parsed.
     """
     key = serialization.load_pem_public_key(public_key.encode())
     return _public(read_certificates(text)[0].public_key()) == _public(key)
 
 
 def is_pair(text: str | None, private_key: str | None) -> bool:
-    """Whether there are both a certificate and a private key, and they belong together."""
+    """Return whether a PEM certificate and a PEM private key both exist, can be parsed, and match."""
     try:
         key = _read_key((private_key or "").encode(), None)
         return _public(read_certificates(text or "")[0].public_key()) == _public(key.public_key())
@@ -334,14 +359,17 @@ def is_pair(text: str | None, private_key: str | None) -> bool:
 
 
 def common_name(certificate: x509.Certificate) -> str:
-    """The common name of its subject; empty if it has none."""
+    """Return the common name in a certificate's subject, or an empty string if there is no common name."""
     return "".join(
         str(attribute.value) for attribute in certificate.subject.get_attributes_for_oid(NameOID.COMMON_NAME)
     )
 
 
 def summary(text: str) -> str:
-    """The names, issuer and expiry of the certificates in a text, a line each; empty if they cannot be read."""
+    """Describe each certificate in a PEM string on one line, with its subject, names, issuer and expiry date.
+
+    Return an empty string if the certificates cannot be parsed.
+    """
     return "".join(
         f"{certificate.subject.rfc4514_string() or 'no subject'}"
         f"{''.join(f', {name}' for name in sorted(names_of(certificate)))}"
@@ -351,7 +379,10 @@ def summary(text: str) -> str:
 
 
 def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
-    """Whether the authority signed it, by the identifiers of their keys."""
+    """Return whether a certificate names this CA as its issuer, by key identifier or else by name.
+
+    The signature is not verified; ``has_issued`` does that.
+    """
     named = extension_of(certificate, x509.AuthorityKeyIdentifier)
     if named is None or named.key_identifier is None:
         return certificate.issuer == authority.subject
@@ -359,12 +390,12 @@ def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> boo
 
 
 def issuer_name(text: str) -> str:
-    """The name of the authority that issued the first certificate in a text."""
+    """Return the issuer's name of the first certificate in a PEM string, or ``(unknown)`` if it cannot be parsed."""
     return next((certificate.issuer.rfc4514_string() for certificate in readable_certificates(text)), "(unknown)")
 
 
 def has_issued(authority: x509.Certificate, text: str) -> bool:
-    """Return whether the signature of the first certificate in a text verifies against the CA."""
+    """Return whether the signature of the first certificate in a PEM string verifies against the CA."""
     try:
         certificate = read_certificates(text)[0]
         if hasattr(certificate, "verify_directly_issued_by"):  # since version 40 of cryptography
@@ -403,16 +434,17 @@ def is_for_servers(certificate: x509.Certificate) -> bool:
 
 
 def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
-    """Whether they are of the same authority, which may have been renewed.
+    """Return whether two certificates have the same subject and public key, as a CA and its renewal do.
 
-    etcd finds an issuer by the bytes of its name, and tools encode the same text in different ways.
+    The subjects are compared as bytes, because etcd finds an issuer that way and tools encode the same name
+    differently.
     """
     same_name = certificate.subject.public_bytes() == other.subject.public_bytes()
     return same_name and _public(certificate.public_key()) == _public(other.public_key())
 
 
 def names_of(certificate: x509.Certificate) -> set[str]:
-    """The names and addresses that it is valid for."""
+    """Return the DNS names and IP addresses in a certificate's subject alternative names."""
     alternative_names = extension_of(certificate, x509.SubjectAlternativeName)
     if alternative_names is None:
         return set()
@@ -423,19 +455,19 @@ def names_of(certificate: x509.Certificate) -> set[str]:
 
 
 def not_before(certificate: x509.Certificate) -> dt.datetime:
-    """The time from which it is valid, in UTC."""
+    """Return the start of a certificate's validity period as a timezone-aware UTC time."""
     in_utc = getattr(certificate, "not_valid_before_utc", None)
     return in_utc or certificate.not_valid_before.replace(tzinfo=dt.timezone.utc)
 
 
 def not_after(certificate: x509.Certificate) -> dt.datetime:
-    """The time at which it expires, in UTC."""
+    """Return the end of a certificate's validity period as a timezone-aware UTC time."""
     in_utc = getattr(certificate, "not_valid_after_utc", None)
     return in_utc or certificate.not_valid_after.replace(tzinfo=dt.timezone.utc)
 
 
 def to_pem(certificate: x509.Certificate) -> str:
-    """In PEM format."""
+    """Serialize a certificate in PEM format."""
     return certificate.public_bytes(serialization.Encoding.PEM).decode()
 
 
@@ -443,8 +475,9 @@ def to_pem(certificate: x509.Certificate) -> str:
 
 
 class _Identity(t.NamedTuple):
-    """An authority as certificates name it. OpenSSL looks for issuers by the identifier of their key, which each tool
-    calculates in its own way.
+    """The name, public key and key identifier by which certificates refer to a CA.
+
+    OpenSSL looks up issuers by key identifier, which each tool calculates in its own way.
     """
 
     name: x509.Name
@@ -453,6 +486,7 @@ class _Identity(t.NamedTuple):
 
 
 def _identity_of(authority: x509.Certificate) -> _Identity:
+    """Return the subject, public key and key identifier of a CA certificate."""
     return _Identity(authority.subject, authority.public_key(), _key_identifier(authority))
 
 
@@ -467,6 +501,11 @@ def _authority_certificate(
     serial: int = 0,
     limits: t.Iterable[x509.Extension[t.Any]] = (),
 ) -> x509.Certificate:
+    """Build a CA certificate for ``subject``, and sign it with ``issuer_key``.
+
+    :param serial: the serial number. A random number is used if this is 0 or out of range.
+    :param limits: further extensions to include, such as name constraints.
+    """
     issuing_key = x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(issuer.key_identifier)
     builder = (
         x509.CertificateBuilder()
@@ -487,21 +526,23 @@ def _authority_certificate(
 
 
 def _digest_for(key: t.Any) -> hashes.SHA256 | None:
-    """The digest to sign with; Ed25519 takes none."""
+    """Return the hash algorithm for signing with a key: SHA-256, or ``None`` for Ed25519, which takes no algorithm."""
     return None if isinstance(key, ed25519.Ed25519PrivateKey) else hashes.SHA256()
 
 
 def _authority_key(certificate: x509.Certificate) -> x509.AuthorityKeyIdentifier:
+    """Return the authority key identifier extension for certificates that this CA issues."""
     return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(_key_identifier(certificate))
 
 
 def _key_identifier(certificate: x509.Certificate) -> x509.SubjectKeyIdentifier:
-    """The one that the certificate has, or else the usual one."""
+    """Return a certificate's subject key identifier, or derive it from the public key if the extension is missing."""
     own = extension_of(certificate, x509.SubjectKeyIdentifier)
     return own or x509.SubjectKeyIdentifier.from_public_key(certificate.public_key())
 
 
 def _key_usage(**used: bool) -> x509.KeyUsage:
+    """Build a key usage extension in which all usages that are not passed are false."""
     usages = (
         "digital_signature",
         "content_commitment",
@@ -517,10 +558,11 @@ def _key_usage(**used: bool) -> x509.KeyUsage:
 
 
 def _unique(key: t.Any) -> str:
-    """The end of the name of an authority with this key."""
+    """Return the first 8 hex digits of a public key's SHA-256 digest, which make a generated CA's name unique."""
     return hashlib.sha256(_public(key)).hexdigest()[:8]
 
 
 def _public(key: t.Any) -> bytes:
+    """Serialize a public key in DER format."""
     encoded: bytes = key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     return encoded

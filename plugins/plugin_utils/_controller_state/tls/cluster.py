@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compares the certificates of a cluster's members with the desired ones.
-
-Pure but for ``cryptography``, which reads certificates.
-"""
+"""Decide which certificates and CA files the members of a cluster need. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -22,19 +19,21 @@ from .directory import CLIENTS, PEERS, Trusts
 from .evidence import TRUST_SETTINGS, trusted_files
 from .names import Names, certificate_names
 
-# Each certificate of a member, and the kind of authority that signs it.
+# The leaf certificates of a member, and the kind of CA that signs each.
 LEAVES = {"server": CLIENTS, "peer": PEERS}
 
 
 @dataclasses.dataclass(frozen=True)
 class Needed:
-    """The certificates that a cluster needs (``leaves``), the ``reasons`` and the ``names`` to sign, by host.
+    """The certificate changes that a cluster needs.
 
-    A host without leaves to sign only gets its CA files, or the right owner and mode for its files.
-
-    ``expired``: a file of a running member has expired or is unusable, and must be replaced before planning.
-    ``unfinished``: the change to a new authority continues after this plan. ``changed``: every member has a certificate
-    of the new authority, so peers no longer need to accept the previous one.
+    :ivar leaves: the leaf certificates to sign, by host. A host with an empty tuple only needs its CA files, or a
+        corrected owner and mode for its files.
+    :ivar reasons: why each of these hosts needs a change.
+    :ivar expired: a file of a running member has expired or is unusable, and must be replaced before planning.
+    :ivar unfinished: a CA rotation, or a change of the service's group, continues after this plan.
+    :ivar changed: every member has a certificate from the new peer CA, so peers can stop trusting the previous CA.
+    :ivar names: the names for each host's certificates.
     """
 
     leaves: dict[str, tuple[str, ...]]
@@ -46,7 +45,7 @@ class Needed:
 
     @property
     def signers(self) -> set[str]:
-        """The kinds of authorities that sign the certificates."""
+        """The kinds of CAs whose keys are needed to sign the leaf certificates."""
         return {LEAVES[leaf] for leaves in self.leaves.values() for leaf in leaves}
 
 
@@ -59,13 +58,15 @@ def needed(
     complete: bool,
     renews: bool = True,
 ) -> Needed:
-    """Compare the certificates of all hosts with what they should be.
+    """Compare the hosts' certificates and CA files with the desired state, and return the changes that are needed.
 
-    A new authority signs certificates only once they are accepted: at once if the previous one has signed it. Else by
-    members when all have read their new authorities, and by applications when ``previous-ca.crt`` has been removed.
+    A new CA only replaces valid certificates once the new certificates will be accepted. That is immediately if the
+    previous CA has cross-signed the new CA. Otherwise, peer certificates wait until all members have loaded the new CA,
+    and server certificates wait until the user removes ``previous-ca.crt``.
 
-    Before a first start every host gets certificates, whatever it has: hosts refuse them if another run has changed
-    anything since the observation, so that of several runs at once only one starts servers.
+    Before a cluster's first start, every host gets new certificates, even if it has valid certificates. A host rejects
+    them if another run has changed its files since the observation, so only one of several concurrent runs starts
+    servers.
 
     :param complete: whether every member of the cluster was observed.
     :param renews: whether to replace certificates that are past half of their lifetime.
@@ -100,7 +101,8 @@ def needed(
         contents = {certificate.path: certificate.text for certificate in host.certificates}
         altered = [path for path, text in expected.items() if contents.get(path, text) != text]
         unreadable = [] if previous_user(spec, host) else _keys_of_other_groups(spec, host)
-        # Repaired first, so that no server restarts to load an altered file, and one that has loaded it restarts next.
+        # Repair these files before planning. Then no server restarts with an altered file, and a server that has
+        # already loaded one is restarted by the plan.
         expired = expired or (
             in_use and (bool(unreadable) or any(path in environment_of(host).values() for path in altered))
         )
@@ -121,7 +123,7 @@ def needed(
 
 
 def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
-    """Return the user that a member runs as, if the member is yet to restart with another group.
+    """Return the user that a member runs as if it has yet to restart with a new group, or else an empty string.
 
     Until that restart, this user owns the keys, because the running server cannot read them through the new group.
     """
@@ -131,7 +133,7 @@ def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
 
 
 def _own_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertificate]:
-    """Return the files that the collection has written on a host."""
+    """Return the observed leaf certificates and CA files that the collection has written on a host."""
     directory = certificate_directory(spec.config_dir)
     leaves = [f"{directory}/{leaf}.crt" for leaf in LEAVES]
     return [
@@ -151,7 +153,7 @@ def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]
 
 
 def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Describe the files and directories that have another owner or mode than the collection gives them."""
+    """Describe each certificate file, key or directory whose owner, group or mode needs to be corrected."""
     files = _own_files(spec, observed)
     if previous_user(spec, observed):
         keys = [file for file in files if not is_authority(file.path) and file.key_group != spec.group]
@@ -162,9 +164,10 @@ def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
 def trusted_by_members(
     specs: Specs, observed: ObservedHosts, trusts: Trusts | None = None
 ) -> dict[str, tuple[str, ...]]:
-    """Return the readable CA files that members report, by kind; nothing if no member has the collection's files.
+    """Return the distinct contents of the parsable CA files that members trust, by kind of CA.
 
-    A file with the digest of ``trusts`` in its name counts with the content that the run restores.
+    The result is empty if no member has the collection's files. If a file's name has the digest of a CA bundle in
+    ``trusts``, the bundle's content is used instead, because the run restores that content.
     """
     trusted = {}
     for kind, files in trusted_files(specs, observed).items():
@@ -174,7 +177,7 @@ def trusted_by_members(
 
 
 def trusted_everywhere(kind: str, specs: Specs, observed: ObservedHosts, trusts: Trusts) -> bool:
-    """Whether every member that runs accepts the present authorities."""
+    """Return whether every existing server is configured with the current CA file of this kind."""
     environments = [environment_of(observed[spec.host]) for spec in specs]
     running = [trusted_path.get(TRUST_SETTINGS[kind], "") for trusted_path in environments if trusted_path]
     return all(path.endswith(f"/{kind}-{trusts[kind].digest}.crt") for path in running)

@@ -2,16 +2,17 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The directory on the controller that holds a cluster's certificate authorities.
+"""Read and update the directory on the controller that holds a cluster's CAs.
 
-    ca.crt, ca.key              sign servers and clients; applications need ca.crt
-    peer-ca.crt, peer-ca.key    sign members, for connections among themselves
-    accepted/*.crt              further authorities whose clients are accepted
-    previous-ca.crt, …          the authority before a change, until it is no longer needed
-    cluster.json                whose directory it is
+    ca.crt, ca.key              the client CA, which signs server and client certificates; applications need ca.crt
+    peer-ca.crt, peer-ca.key    the peer CA, which signs the certificates for connections between members
+    accepted/*.crt              further CAs whose client certificates are accepted
+    previous-ca.crt, …          the CA before a rotation, until it is no longer needed
+    cluster.json                the cluster that owns the directory
 
-Keys are encrypted with the vault password of the run, where it has one. Several files change together: they are written
-to ``.new`` first, and whatever uses the directory next moves them to their places.
+Keys are encrypted with the run's vault password, if there is one. An update of several files is atomic: the files are
+first written to the subdirectory ``.new``, and if the run is interrupted, the next user of the directory moves them
+into place.
 """
 
 from __future__ import annotations
@@ -52,9 +53,12 @@ _SUBJECTS = {CLIENTS: "clients", PEERS: "peers"}
 
 @dataclasses.dataclass(frozen=True)
 class Trust:
-    """The authorities that servers accept for one kind of connection: the own one, and others besides.
+    """The CAs that servers trust for one kind of connection, either from clients or from peers.
 
-    ``crossed``: the previous one has signed the own one, so whatever trusts the previous one accepts both.
+    :ivar authority: the current CA.
+    :ivar previous: the certificates of the previous CA during a rotation.
+    :ivar crossed: the previous CA has cross-signed the current CA, so whatever trusts the previous CA accepts both.
+    :ivar text: the PEM bundle of all trusted CAs, as it is written to the hosts.
     """
 
     authority: x509.Certificate
@@ -64,13 +68,17 @@ class Trust:
 
     @property
     def uncrossed(self) -> tuple[x509.Certificate, ...]:
-        """The previous ones that have not signed the own one: whatever trusts only them rejects its certificates."""
+        """The previous CAs, or an empty tuple if the current CA is cross-signed.
+
+        Whatever trusts only these CAs rejects certificates from the current CA.
+        """
         return () if self.crossed else self.previous
 
     @property
     def digest(self) -> str:
-        """Digest of the certificates. File names contain it, so other certificates are another setting, and are rolled
-        out.
+        """The digest of the PEM bundle.
+
+        The bundle's file name contains the digest, so a change of CAs changes a setting and causes a rolling restart.
         """
         return digest_of(self.text)
 
@@ -86,15 +94,18 @@ T = t.TypeVar("T")
 
 @dataclasses.dataclass(frozen=True)
 class Update:
-    """What is to change in the directory.
+    """A change to the CA directory.
 
-    Any update creates the authorities that are missing, and renews those that are past half of their lifetime.
-    ``replace``: new authorities take the place of all, while the previous ones stay accepted. ``forget`` the previous
-    authority of peers. ``trusted`` is what members trust so far, by kind, for a directory that has lost its files. With
-    ``adopt``, those become the previous authorities, and the ones in the directory take their place.
-    ``former_peer`` is the certificate of another tool that a member presents to others. If the authority for clients
-    has issued it, that signs for peers, too, until it is replaced. ``replaced_peers`` are authorities that members
-    still have among themselves, though another cluster has replaced them in this directory.
+    Every update creates missing CAs, and renews CAs that are past half of their lifetime.
+
+    :ivar cluster: the cluster's name, which becomes part of the names of new CAs.
+    :ivar replace: rotate both CAs. The previous CAs stay trusted.
+    :ivar forget: stop trusting the previous peer CA.
+    :ivar adopt: record the CAs in ``trusted`` as the previous CAs, so that the directory's CAs replace them.
+    :ivar trusted: the CAs that members trust so far, by kind, for a directory that has lost its files.
+    :ivar former_peer: a peer certificate that another tool has given to a member. If the client CA has issued that
+        certificate, the client CA also serves as the peer CA until the next rotation.
+    :ivar replaced_peers: peer CAs that members still use, although another cluster has rotated them in this directory.
     """
 
     cluster: str
@@ -107,9 +118,10 @@ class Update:
 
 
 class Directory:
-    """The authorities of a cluster. ``texts`` by file name take the place of files.
+    """The CA files of a cluster, on disk or in memory.
 
-    ``is_chosen``: somebody has named it for this run.
+    :param texts: file contents by name. If given, they are used instead of the files, and nothing can be written.
+    :param is_chosen: whether the user has named the directory for this run in an extra variable.
     """
 
     def __init__(
@@ -127,17 +139,17 @@ class Directory:
 
     @property
     def path(self) -> str:
-        """Where the files are. A run with another inventory may move them."""
+        """The directory's current location, which a run with another inventory may change."""
         return existing(self._path)
 
     @property
     def is_given(self) -> bool:
-        """Whether the run has the authorities from a variable, wherever the directory is."""
+        """Whether the CAs come from memory, as with ``etcd_tls_authorities``, instead of from files."""
         return bool(self._given)
 
     @property
     def is_named(self) -> bool:
-        """Whether there is a place for the authorities."""
+        """Whether a path or the contents of the files were given."""
         return bool(self._path or self._given)
 
     @property
@@ -147,19 +159,23 @@ class Directory:
 
     @property
     def is_kept(self) -> bool:
-        """Whether what is written there lasts longer than this run. Jobs of AWX only keep what is mounted for them."""
+        """Whether files that are written to the directory outlast this run.
+
+        This is false for CAs in memory, and in an AWX job unless the directory is on a separate mount.
+        """
         if self._given or not os.environ.get("AWX_PRIVATE_DATA_DIR"):
             return not self._given
         return _mount_of(self.path) not in ("/", _mount_of(os.getcwd()))
 
     def trusts(self) -> Trusts | None:
-        """What servers are to accept, by kind; ``None`` if an authority is missing.
+        """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
 
         :raises InvalidInput: a file cannot be used.
         """
         return self._read_consistently(self._trusts)
 
     def _trusts(self) -> Trusts | None:
+        """Implement ``trusts``, without guarding against concurrent updates."""
         trusts = {}
         for kind in KINDS:
             own, previous = self._issuers(kind)
@@ -171,9 +187,11 @@ class Directory:
         return trusts
 
     def for_clients(self) -> tuple[x509.Certificate, ...]:
-        """What applications need to trust the servers: the present authority comes first, the previous one last.
+        """Return the CA certificates that applications need to trust the servers, with the current CA first.
 
-        :raises InvalidInput: there is no authority, or a file cannot be used.
+        The previous CA is included during a rotation.
+
+        :raises InvalidInput: the client CA is missing, or a file cannot be used.
         """
         own, previous = self._read_consistently(lambda: self._issuers(CLIENTS))
         if not own:
@@ -181,13 +199,14 @@ class Directory:
         return (*own, *previous)
 
     def authority(self, kind: str, now: dt.datetime) -> certificates.Authority:
-        """The authority with its key.
+        """Load the client CA or the peer CA with its private key and chain, ready for signing.
 
         :raises InvalidInput: a file is missing or cannot be used.
         """
         return self._read_consistently(lambda: self._authority(kind, now))
 
     def _authority(self, kind: str, now: dt.datetime) -> certificates.Authority:
+        """Implement ``authority``, without guarding against concurrent updates."""
         certificate, key = self.read(f"{kind}.crt"), self.read(f"{kind}.key")
         if certificate is None or key is None:
             missing = self._name(f"{kind}.crt" if certificate is None else f"{kind}.key")
@@ -197,14 +216,17 @@ class Directory:
         return dataclasses.replace(authority, chain=(*authority.chain, *cross))
 
     def _cross(self, kind: str, previous: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
-        """The present authority as the previous one has signed it, with what leads to its root, if that is of use."""
+        """Return the cross-signed certificate of the current CA, followed by the previous CA's intermediates.
+
+        Return an empty tuple if there is no such certificate, or if the previous CA's path length makes it useless.
+        """
         text = self.read(f"{kind}-cross.crt")
         if not text or not previous or not certificates.accepts_successor(previous):
             return ()
         return (*self._certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
 
     def _issuers(self, kind: str) -> tuple[tuple[x509.Certificate, ...], ...]:
-        """The certificates of the present authority, and of the previous one; empty where there is none."""
+        """Return two tuples: the certificates of the current CA and of the previous CA. Either may be empty."""
         text, before = self.read(f"{kind}.crt"), self.read(f"previous-{kind}.crt")
         if text is None:
             return (), ()
@@ -214,10 +236,11 @@ class Directory:
     # --- changes ---
 
     def preview(self, update: Update, now: dt.datetime) -> Directory:
-        """The directory as it would be after an update, of which nothing is written."""
+        """Return an in-memory copy of the directory with an update applied. The update is not written to disk."""
         return self._read_consistently(lambda: self._preview(update, now))
 
     def _preview(self, update: Update, now: dt.datetime) -> Directory:
+        """Implement ``preview``, without guarding against concurrent updates."""
         names = [f"{prefix}{kind}{ending}" for kind in KINDS for prefix, ending in _FILES]
         texts = {name: self.read(name) for name in names}
         accepted = "".join(map(certificates.to_pem, self._accepted()))
@@ -225,9 +248,11 @@ class Directory:
         return Directory(self.path, self._vault, {name: text for name, text in after.items() if text})
 
     def apply(self, update: Update, now: dt.datetime) -> bool:
-        """Carry out an update; whether anything changed. Of several runs at once, one does it.
+        """Write an update to the directory, and return whether any file changed.
 
-        :raises Refused: the directory cannot be written, or what is written there would be lost.
+        The directory is locked, so only one of several concurrent runs makes the change.
+
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
         with self._locked():
             texts = self._changed_texts(update, now)
@@ -235,7 +260,7 @@ class Directory:
         return bool(texts)
 
     def encrypt_keys(self) -> bool:
-        """Encrypt the keys that earlier runs have written without a vault password; whether there were any."""
+        """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted."""
         if not self.encrypts or self._given:
             return False
         names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
@@ -246,9 +271,11 @@ class Directory:
         return bool(plain)
 
     def copy_to(self, path: str, owner: str) -> None:
-        """Give another cluster a directory of its own with the same authorities. It is complete, or does not exist.
+        """Atomically copy the CAs to a new directory for another cluster, unless ``path`` already exists.
 
-        :param owner: the text that says whose it is.
+        The operator's certificate and ``etcdctl.env`` are not copied.
+
+        :param owner: the content of the new directory's ``cluster.json``.
         """
         with self._locked():
             if os.path.exists(path):
@@ -261,11 +288,11 @@ class Directory:
             os.rename(temporary, path)
 
     def needs_renewal(self, trusts: Trusts, now: dt.datetime) -> bool:
-        """Whether an authority's certificate is past half of its time, and can be renewed here."""
+        """Return whether a self-signed CA is past half of its lifetime. CAs in memory are never renewed."""
         return not self._given and any(self._is_old(trust.authority, now) for trust in trusts.values())
 
     def write(self, name: str, text: str, mode: int = 0o644) -> bool:
-        """Write a file beside the authorities; whether it was different."""
+        """Write a file in the directory unless it already has this content, and return whether it was written."""
         if self._data(name) == text.encode():
             return False
         with self._locked():
@@ -273,13 +300,13 @@ class Directory:
         return True
 
     def write_plainly(self, name: str) -> None:
-        """Write a file of certificates once more, if etcdctl could not read it."""
+        """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted."""
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
         if not is_plain(text) and not is_vault_data(text):
             self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
-        """The files that an update changes; ``None`` for one that is removed."""
+        """Return the new content of each file that an update changes, with ``None`` for a file to remove."""
         texts: dict[str, str | None] = {}
         for kind in KINDS:
             before = self.read(f"{kind}.crt")
@@ -305,11 +332,16 @@ class Directory:
         return texts
 
     def _has_issued(self, certificate: str) -> bool:
-        """Whether the authority for clients has issued a certificate."""
+        """Return whether the client CA has issued this PEM certificate."""
         own = self._issuers(CLIENTS)[0]
         return bool(own) and certificates.has_issued(own[0], certificate)
 
     def _new_authority_texts(self, kind: str, before: str, cluster: str, now: dt.datetime) -> dict[str, str | None]:
+        """Generate a new CA, and return the contents of its files by name, with ``None`` for a file to remove.
+
+        :param before: the certificates of the CA that is replaced, if any. That CA is kept as the previous CA, and
+            cross-signs the new CA if its key is usable.
+        """
         authority = certificates.make_authority(f"etcd {cluster} {_SUBJECTS[kind]}", now)
         texts: dict[str, str | None] = {f"{kind}-cross.crt": None}
         if before:
@@ -320,20 +352,27 @@ class Directory:
         return {**texts, **self._authority_texts(kind, authority)}
 
     def _renewed_texts(self, kind: str, now: dt.datetime) -> dict[str, str]:
-        """Return the renewed certificate of a CA. Its key stays, and further CAs in the file stay accepted."""
+        """Return the name and content of a CA's renewed certificate file.
+
+        The key and other CAs in the file are kept.
+        """
         others = self._issuers(kind)[0][1:]
         renewed = certificates.renewed(self._authority(kind, now), now)
         return {f"{kind}.crt": "".join(map(certificates.to_pem, (renewed.certificate, *others)))}
 
     @staticmethod
     def _is_old(authority: x509.Certificate, now: dt.datetime) -> bool:
-        """Whether it is past half of its time; intermediate authorities are renewed by those who issued them."""
+        """Return whether a self-signed CA is past half of its lifetime.
+
+        An intermediate CA never counts as old, because only its issuer can renew it.
+        """
         life = certificates.not_after(authority) - certificates.not_before(authority)
         return authority.issuer == authority.subject and certificates.not_after(authority) - now < life / 2
 
     # --- files ---
 
     def _authority_texts(self, kind: str, authority: certificates.Authority) -> dict[str, str]:
+        """Return a CA's certificate and key by file name. The key is encrypted if the run has a vault password."""
         own, key = certificates.write_authority(authority)
         if self.encrypts:
             key = self._encrypt(key)
@@ -356,7 +395,7 @@ class Directory:
         return str(self._vault.encrypt(text, secrets[chosen], vault_id=chosen).decode())
 
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
-        """Write all of these files, or none. The caller has locked the directory. An empty file is removed."""
+        """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
         if not texts:
             return
         prepared = os.path.join(self.path, f"{_NEW}.{os.getpid()}")
@@ -367,16 +406,20 @@ class Directory:
         self._move_into_place()
 
     def _move_into_place(self) -> None:
+        """Move the staged files from ``.new`` into the directory, treat empty files as removals, and sync."""
         new = os.path.join(self.path, _NEW)
         for name in sorted(os.listdir(new)):
             os.replace(os.path.join(new, name), os.path.join(self.path, name))
             if not os.path.getsize(os.path.join(self.path, name)):
                 os.unlink(os.path.join(self.path, name))
         os.rmdir(new)
-        sync(self.path)  # before any host has a certificate of a new authority
+        sync(self.path)  # a new CA must be on disk before any host receives a certificate from it
 
     def _read_consistently(self, read: t.Callable[[], T]) -> T:
-        """Repeat ``read`` until no other process, such as that of another host, changes files in between."""
+        """Call ``read`` and return its result, and retry if the files changed during the call.
+
+        Another process, such as the worker of another host, may update the directory at any time.
+        """
         while not self._given:
             self._complete_update()
             before = self._inodes()
@@ -391,7 +434,7 @@ class Directory:
         return read()
 
     def _inodes(self) -> dict[str, int]:
-        """The inode of each file. It changes when a file is replaced."""
+        """Return the inode number of each directory entry by name. The number changes when a file is replaced."""
         try:
             with os.scandir(self.path) as entries:
                 lasting = (entry for entry in entries if not entry.name.startswith((f"{_NEW}.", LOCK_FILE)))
@@ -407,9 +450,9 @@ class Directory:
 
     @contextlib.contextmanager
     def _locked(self) -> t.Iterator[None]:
-        """Lock the directory, and complete an interrupted update.
+        """Create and lock the directory for the duration of the context, and first complete any interrupted update.
 
-        :raises Refused: it cannot be written, or what is written there would be lost.
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
         if self._given:
             raise fatal("etcd_tls_authorities", Refused)
@@ -430,7 +473,12 @@ class Directory:
             raise fatal("etcd_tls_dir/read-only", Refused, path=self.path, error=error.strerror or error) from error
 
     def read(self, name: str) -> str | None:
-        """The text of a file, decrypted; ``None`` if there is none."""
+        """Return a file's content, decrypted and with binary certificates converted to PEM.
+
+        Return ``None`` if the file is missing or empty.
+
+        :raises InvalidInput: the file cannot be read or decrypted.
+        """
         data = self._data(name)
         if not data:
             return None
@@ -440,10 +488,10 @@ class Directory:
             raise fatal("etcd_tls_dir/encrypted", file=self._name(name)) from error
 
     def _data(self, name: str) -> bytes | None:
-        """A file as it is; ``None`` if there is none."""
+        """Return a file's raw bytes, without decryption, or ``None`` if the file is missing."""
         if self._given:
             text = self._given.get(name)
-            # A lookup has read binary data as text.
+            # A lookup plugin may have decoded binary data into this string.
             return text.encode("utf-8", errors="surrogateescape") if isinstance(text, str) else text
         try:
             with open(os.path.join(self.path, name), "rb") as file:
@@ -454,6 +502,7 @@ class Directory:
             raise InvalidInput(f"{self._name(name)} cannot be read: {error.strerror or error}.") from error
 
     def _accepted(self) -> t.Iterator[x509.Certificate]:
+        """Yield the certificates of the additional client CAs in ``accepted/``."""
         if self._given:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
@@ -462,25 +511,28 @@ class Directory:
                 yield from self._certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 
     def _certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
+        """Parse the PEM content of the file ``name``, and raise ``InvalidInput`` if that fails."""
         try:
             return certificates.read_certificates(text)
         except ValueError as error:
             raise fatal("authority/no-certificate", path=self._name(name), error=error) from error
 
     def _name(self, name: str) -> str:
+        """Return how messages refer to a file: by its path, or as an entry of ``etcd_tls_authorities``."""
         return f"{name} in etcd_tls_authorities" if self._given else os.path.join(self.path, name)
 
 
 def _mount_of(path: str) -> str:
-    """Where the file system begins that has, or would have, a path."""
+    """Return the mount point of the file system that contains a path. The path does not need to exist."""
     path = os.path.abspath(path)
     return path if os.path.ismount(path) else _mount_of(os.path.dirname(path))
 
 
 def directory_of(loader: DataLoader, templar: t.Any, variables: t.Mapping[str, t.Any], path: str) -> Directory:
-    """The directory of a cluster, with the vault password of this run; or the texts in ``etcd_tls_authorities``.
+    """Return the CA ``Directory`` at ``path``, with the run's vault passwords.
 
-    That variable holds private keys, so it is read here only, and is in no result.
+    If ``etcd_tls_authorities`` is set, its contents replace the files. That variable holds private keys, so it is only
+    read here and never appears in a result.
     """
     name = "etcd_tls_authorities"
     texts = templar.template({name: variables.get(name) or {}})[name]

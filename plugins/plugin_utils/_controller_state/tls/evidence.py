@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the controller believes of the certificates and CA files that hosts report.
+"""Decide which of the certificates and CA files that hosts report the controller can believe.
 
 Any host may be compromised, so a report counts only if something else confirms it:
 
@@ -11,7 +11,7 @@ Any host may be compromised, so a report counts only if something else confirms 
     a file of trusted CAs    the digest in the file's name
     an unknown CA            the intact files of most members
 
-No I/O.
+This module does no I/O.
 """
 
 from __future__ import annotations
@@ -44,12 +44,12 @@ class TrustedFile(t.NamedTuple):
 
     @property
     def is_intact(self) -> bool:
-        """Whether the file still has the content that it was written with."""
+        """Whether the file's content still matches the digest in its name."""
         return self.has_digest(digest_of(self.text))
 
 
 def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[TrustedFile]]:
-    """Return the CA files of the members that have certificates of the collection, by kind."""
+    """Return the CA file of each member that uses the collection's certificates, grouped by kind of CA."""
     files: dict[str, list[TrustedFile]] = {}
     for spec in specs:
         environment = environment_of(observed[spec.host])
@@ -69,7 +69,7 @@ def agreed_authorities(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate
 
 
 def verified_names(text: str, authorities: t.Iterable[x509.Certificate]) -> frozenset[str]:
-    """Return the names in a server's certificate if one of the CAs has signed it, and otherwise no names."""
+    """Return the names in a PEM server certificate if any of the CAs has signed it, and otherwise an empty set."""
     if not any(certificates.has_issued(authority, text) for authority in authorities):
         return frozenset()
     certificate = certificates.read_certificates(text)[0]
@@ -77,9 +77,10 @@ def verified_names(text: str, authorities: t.Iterable[x509.Certificate]) -> froz
 
 
 def is_certified(spec: MemberSpec, observed: ObservedHost, authorities: t.Iterable[x509.Certificate]) -> bool:
-    """Return whether one of the CAs has signed a member's certificate for the host that the inventory names.
+    """Return whether any of the CAs has signed the member's server certificate for the host's inventory address.
 
-    Certificates are public, so a host could show the certificate of another cluster's member, but not with this name.
+    Certificates are public, so a host could show the certificate of another cluster's member, but that certificate
+    would not have this address. A loopback address never counts.
     """
     path = f"{certificate_directory(spec.config_dir)}/server.crt"
     text = next((file.text for file in observed.certificates if file.path == path), "")

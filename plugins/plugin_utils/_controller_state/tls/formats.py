@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The formats in which people have certificates and keys. No I/O."""
+"""Convert certificate and key files from other formats and encodings to PEM. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import typing as t
 
 from . import certificates
 
-with contextlib.suppress(ImportError):  # see certificates
+with contextlib.suppress(ImportError):  # see the same import in certificates.py
     from cryptography import x509
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
@@ -25,9 +25,10 @@ _PKCS7 = re.compile(r"-----BEGIN (PKCS7|PKCS #7 SIGNED DATA|CMS)-----([^-]+)----
 
 
 def to_text(data: bytes) -> str:
-    """The text of a file with certificates or a key, which is in PEM format if it has any.
+    """Decode a certificate or key file to a string, and convert DER and PKCS #7 content to PEM.
 
-    Windows exports them in binary form (DER, PKCS #7), and writes UTF-16. A comment may be in any encoding.
+    Windows exports these binary formats, and writes text as UTF-16. Undecodable bytes are replaced, because a comment
+    may be in any encoding.
     """
     if _DER.match(data):
         return _from_der(data)
@@ -40,7 +41,7 @@ def to_text(data: bytes) -> str:
 
 
 def _from_pkcs7(block: re.Match[str]) -> str:
-    """The certificates in a block of PKCS #7, or the block if it has none."""
+    """Convert a matched PKCS #7 block to PEM certificates, or return the block unchanged if it does not hold DER."""
     try:
         data = base64.b64decode(block[2])
     except ValueError:
@@ -49,7 +50,10 @@ def _from_pkcs7(block: re.Match[str]) -> str:
 
 
 def _from_der(data: bytes) -> str:
-    """In PEM format, unless it is neither a certificate nor a key without a password."""
+    """Convert a DER certificate, PKCS #7 bundle or unencrypted private key to PEM.
+
+    Any other data is decoded as Latin-1, so that parsing it fails later with a proper message.
+    """
     loaders: tuple[t.Callable[[], str], ...] = (
         lambda: certificates.to_pem(x509.load_der_x509_certificate(data)),
         lambda: "".join(map(certificates.to_pem, pkcs7.load_der_pkcs7_certificates(data))),

@@ -2,16 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides which names the CA signs for a member. No I/O.
+"""Decide which names the CA signs for a member. This module does no I/O.
 
     source                                       is signed
     the inventory                                always
     an IP address that the host reports          always, because etcd checks the source address of peers
     a host name that the host reports            by a CA that the collection made for this cluster; never a wildcard
-    the host's present certificate               if its signature verifies against a known CA
+    the host's current certificate               if its signature verifies against a known CA
 
 Other systems may trust a CA that the collection did not make, such as a company's CA. Such a CA signs a reported host
-name only if the inventory has it, and keeps names only from a certificate that was issued for this host.
+name only if the inventory has that name, and keeps names only from a certificate that was issued for this host.
 """
 
 from __future__ import annotations
@@ -34,11 +34,12 @@ _LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
 
 @dataclasses.dataclass(frozen=True)
 class Names:
-    """The names for the certificates of one member.
+    """The subject alternative names for the certificates of one member.
 
-    A certificate is replaced if it lacks one of the ``required`` names, and a new certificate gets all ``signed``
-    names. ``added`` are the signed names that the member's certificates do not have yet, except for loopback.
-    ``unconfirmed`` are names that only the host reports, and that are not signed.
+    :ivar required: a certificate is replaced if it lacks any of these names.
+    :ivar signed: the names that a new certificate gets.
+    :ivar added: the signed names that the member's certificates do not have yet, except for loopback.
+    :ivar unconfirmed: the names that only the host reports, and that are not signed.
     """
 
     required: frozenset[str]
@@ -47,14 +48,14 @@ class Names:
     unconfirmed: frozenset[str]
 
     def describe(self) -> list[str]:
-        """Return what the plan shows about the names of new certificates."""
+        """Return phrases for the plan that list the names that new certificates add and omit."""
         added = [f"adds the names {', '.join(sorted(self.added))}"] if self.added else []
         omitted = f"omits {', '.join(sorted(self.unconfirmed))}, which etcd_tls_names does not have"
         return [*added, omitted] if self.unconfirmed else added
 
 
 def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
-    """Return the names for each host, if the CAs in ``trusts`` sign its certificates."""
+    """Return the ``Names`` for each host's certificates, assuming that the CAs in ``trusts`` sign them."""
     known = _known_authorities(specs, observed, trusts)
     is_dedicated = all(certificates.is_generated(trust.authority) for trust in trusts.values())
     # The default of etcd_address is the IP address of the default route, as the host reports it.
@@ -67,10 +68,10 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
 
 
 def _known_authorities(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
-    """Return the CAs that may have signed the members' present certificates.
+    """Return the CAs that may have signed the members' current certificates.
 
     Members still trust the previous CA in the run after it was removed from the directory, which may be the run that
-    replaces their certificates. The CAs in ``accepted`` sign for clients only.
+    replaces their certificates. The CAs in ``accepted`` are excluded, because they sign for clients only.
     """
     own = [authority for trust in trusts.values() for authority in (trust.authority, *trust.previous)]
     in_directory = {authority for trust in trusts.values() for authority in certificates.read_certificates(trust.text)}
@@ -86,6 +87,12 @@ def _names(
     *,
     is_dedicated: bool,
 ) -> Names:
+    """Return the ``Names`` for one member's certificates, by the rules in the module's docstring.
+
+    :param addresses: ``etcd_address`` of each host for which that value can be trusted.
+    :param known: the CAs that may have signed the member's current certificates.
+    :param is_dedicated: whether the collection generated the signing CAs for this cluster.
+    """
     system, address = observed.system, addresses.get(spec.host, "")
     # With discovery, a host may run a proxy for the members.
     configured = {address, *_LOOPBACK, *spec.tls_names, *(addresses.values() if spec.discovery_size else ())}
@@ -93,6 +100,7 @@ def _names(
     own_names = {name for name in _normalized([address, spec.reached_at, spec.host]) if not is_loopback(name)}
 
     def kept_from(text: str) -> frozenset[str]:
+        """Return the names of an existing certificate that a new certificate may keep."""
         names = verified_names(text, known)
         return names if is_dedicated or not own_names.isdisjoint(names) else frozenset()
 
@@ -108,7 +116,7 @@ def _names(
     listening = [
         ip for ip in ips if ip not in system.temporary and spec.listen_address and meet(spec.listen_address, ip)
     ]
-    # As long as a member that is down is listed at a former address, others connect to it there.
+    # While a member that is down is still listed with its previous address, its peers connect to it there.
     listed = _normalized(map(host_of, observed.data.peer_urls.get(observed.data.member_id, ())))
     reported = listed | _normalized([system.hostname])
 
@@ -131,5 +139,5 @@ def _claimed_names(text: str) -> frozenset[str]:
 
 
 def _normalized(names: t.Iterable[str]) -> frozenset[str]:
-    """Return the valid names, in the form that certificates have."""
+    """Normalize host names and addresses to their form in certificates, and drop the invalid names."""
     return frozenset(filter(None, map(certificate_name, names)))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What an operator needs to use a cluster from the controller."""
+"""Write the client certificate and the environment file with which an operator runs etcdctl on the controller."""
 
 from __future__ import annotations
 
@@ -24,10 +24,12 @@ _NAME = "operator"
 
 
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
-    """Write a client certificate and ``etcdctl.env`` beside the authorities; whether there were none before.
+    """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
 
-    The key is not encrypted, since etcdctl reads it: ``.gitignore`` keeps it out of a repository. Each clone of that
-    gets a certificate of its own, in the first run that can sign one.
+    A valid certificate is kept. The key is not encrypted, because etcdctl must read it, so ``.gitignore`` keeps it out
+    of the repository. Each clone of the repository gets its own certificate in the first run that can sign.
+
+    :param urls: the members' client URLs. Only the https URLs are written.
     """
     first = directory.read(ENVIRONMENT) is None
     trust = (directory.trusts() or {})[CLIENTS]
@@ -42,7 +44,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
             directory.write(f"{_NAME}.crt", signed)
     directory.write_plainly(f"{CLIENTS}.crt")
     authorities = f"{CLIENTS}.crt"
-    if trust.uncrossed:  # servers still have certificates of the previous one
+    if trust.uncrossed:  # the servers still have certificates from the previous CA
         authorities = f"{_NAME}.ca.crt"
         directory.write(authorities, "".join(map(certificates.to_pem, directory.for_clients())))
     parent = os.path.abspath(directory.path)
@@ -57,7 +59,10 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
 
 
 def urls_from_here(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:
-    """The members' client URLs. Names that only the group ``dns`` knows are replaced by the hosts' addresses."""
+    """Yield the members' client URLs in a form that the controller can use.
+
+    A name that only the DNS servers of the group ``dns`` can resolve is replaced by the host's address.
+    """
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:
         address = next(iter(served.get(member.host, ())), "")
@@ -65,5 +70,5 @@ def urls_from_here(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) 
 
 
 def command_of(directory: Directory, command: str) -> str:
-    """The line for a shell that runs a command with these files."""
+    """Return a shell command line that sources the directory's ``etcdctl.env`` and then runs ``command``."""
     return f". {shlex.quote(os.path.join(directory.path, ENVIRONMENT))}; {command}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates certificates that users bring, before a server starts with them."""
+"""Validate user-provided certificates before a server starts with them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,8 @@ from .acceptance import member_problem, unreadable
 
 SOON = dt.timedelta(days=30)
 
-# Each certificate, the authorities that the other side checks it with, and the variable with the names it is for.
+# For each certificate setting: the setting with the CAs that verify the certificate, and the environment variable with
+# the URLs that the certificate must cover.
 _LEAVES = {
     "cert-file": ("trusted-ca-file", "ETCD_ADVERTISE_CLIENT_URLS"),
     "peer-cert-file": ("peer-trusted-ca-file", "ETCD_INITIAL_ADVERTISE_PEER_URLS"),
@@ -29,8 +30,10 @@ _LEAVES = {
 
 
 def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[list[ValidationError], list[str]]:
-    """What is wrong with certificates that ``etcd_settings`` name: errors for those that a server is yet to use, and
-    notes for those that one uses already.
+    """Validate the user-provided certificates in ``etcd_settings``, and return errors and notes.
+
+    A problem is an error if the server does not use the file yet, and a note if it already does. A certificate that
+    expires within 30 days also gets a note. Hosts with the collection's certificates are skipped.
     """
     errors: list[ValidationError] = []
     notes: list[str] = []
@@ -57,7 +60,8 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
             names = [host_of(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
             connects = not environment.get(variable_of(name.replace("cert-file", "client-cert-file")))
             if name == "cert-file":
-                # With these variables, trusted-ca-file is only for clients, and runs have a certificate of their own.
+                # If the etcd_connect_* variables are set, trusted-ca-file only verifies clients, and the playbooks
+                # connect with their own certificate.
                 trusted = None if spec.connect_ca_path else trusted
                 connects = connects and not spec.connect_client_cert
             problem = _problem(certificate, trusted, names, now, connects=connects)
@@ -67,13 +71,17 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
                 errors.append(ValidationError(subject, f"{certificate.path} {problem}.", "Replace it."))
             elif problem or any(certificates.not_after(leaf) - now < SOON for leaf in leaves):
                 notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
-    return errors, list(dict.fromkeys(notes))  # one file may be for clients and peers
+    return errors, list(dict.fromkeys(notes))  # one file may serve both clients and peers
 
 
 def _obstacles(
     spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
 ) -> t.Iterator[ValidationError]:
-    """Files that the user of a new unit cannot read. The former unit of a member may run as another user."""
+    """Yield an error for each TLS file that the service user cannot read but that the server will need.
+
+    A file that the server already uses only counts during an adoption, because the previous unit may run as another
+    user.
+    """
     is_adopted = observed.process is not None and observed.files.environment is None
     uses = environment_of(observed)
     for certificate in observed.certificates:
@@ -87,7 +95,7 @@ def _obstacles(
 
 
 def first_expiry(observed: ObservedHost) -> dt.datetime | None:
-    """When the first of the certificates expires that a host's server presents; ``None`` without any."""
+    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none."""
     presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
     leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
     return min(map(certificates.not_after, leaves), default=None)
@@ -101,9 +109,11 @@ def _problem(
     *,
     connects: bool,
 ) -> str:
-    """Why others would refuse the certificate; empty if nothing is wrong.
+    """Return why clients or peers would reject a certificate, or an empty string if no problem is found.
 
-    :param connects: whether the member also connects to others with it.
+    :param authorities: the CA file that must contain the certificate's issuer, if there is such a file.
+    :param names: the host names and addresses that the certificate must cover.
+    :param connects: whether the member also uses the certificate as a client certificate.
     """
     if observed.problem or not observed.text:
         return observed.problem
@@ -133,7 +143,7 @@ def _problem(
 
 
 def matches(name: str, valid: t.Collection[str]) -> bool:
-    """Whether a certificate with these names is valid for a host name or an IP address."""
+    """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards."""
     ip = ip_of(name)
     if ip is not None:
         return str(ip) in valid

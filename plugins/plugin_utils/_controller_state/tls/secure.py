@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Adds TLS to the specs of a cluster, and determines the certificates for it."""
+"""Add the TLS configuration to a cluster's specs, and determine which CAs and certificates must change."""
 
 from __future__ import annotations
 
@@ -30,9 +30,14 @@ from .unmanaged import former_certificates, refuse_rejected_certificates, refuse
 
 @dataclasses.dataclass(frozen=True)
 class Secured:
-    """``specs`` with their connections. ``update`` is what must change in the directory before the plan is carried out;
-    the rest shows it as if that were done. ``notes`` are for the user. ``unfinished``: the change takes another plan.
-    ``update_notes`` name the CAs that the update takes from members.
+    """The TLS part of a cluster's plan. All fields assume that ``update`` has been applied.
+
+    :ivar specs: the specs with their ``connections`` set.
+    :ivar needed: the certificates to sign and the files to correct.
+    :ivar update: the change to make in the CA directory before the plan runs, if any.
+    :ivar notes: messages for the user.
+    :ivar unfinished: the change of the TLS mode needs another plan after this plan.
+    :ivar update_notes: messages that name the CAs that the update copies from the members.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -55,16 +60,19 @@ def secure(
     has_lost_members: bool = False,
     refusals: Refusals,
 ) -> Secured:
-    """Give the specs of one cluster their connections.
+    """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
 
-    Certificates and authorities are renewed at half of their lifetime. That can wait if this run cannot sign any.
+    Nothing is written. Certificates and CAs are renewed at half of their lifetime. If this run cannot sign, the renewal
+    is postponed with a note.
 
     :param complete: whether every member was observed.
-    :param new_authority: whether to replace the authorities, if no change of them is under way: by those in the
-        directory, if somebody has named it for this run and members do not know them, or else by new ones.
+    :param new_authority: whether to rotate the CAs, unless a rotation is already in progress. If the user has named the
+        directory for this run and the members do not know its CAs, these CAs become the new CAs. Otherwise new CAs are
+        generated.
     :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
-    :raises PlanRefused: there is no directory, or members trust authorities that are not in it.
-    :raises InvalidInput: a file of the directory cannot be used.
+    :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory, or the new
+        certificates would be rejected.
+    :raises InvalidInput: a file in the directory cannot be used.
     """
     if not change.files:
         return Secured(connected(specs, change, {}), Needed({}, {}))
@@ -94,6 +102,7 @@ def _secured(
     has_lost_members: bool,
     renews: bool,
 ) -> Secured:
+    """Implement ``secure``. ``renews`` selects whether CAs and certificates past half of their lifetime are renewed."""
     cluster, trusts = specs[0].cluster, directory.trusts()
     trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
     unknown_peers = _unknown_peers(trusted, trusts)
@@ -101,7 +110,7 @@ def _secured(
     replaced_peers = "".join(
         text for text in unknown_peers if agreed_peers >= set(certificates.read_certificates(text))
     )
-    # A member without peers needs no transition from one CA for peers to another.
+    # A member without peers needs no transition from one peer CA to another.
     is_explained = bool(replaced_peers or (unknown_peers and complete and len(specs) == 1))
     adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown(trusted, trusts)
     is_unknown = _has_unknown(trusted, trusts) or (trusted and trusts is None)
@@ -170,10 +179,10 @@ def _secured(
 
 
 def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
-    """Whether a run with other authorities has begun to create the cluster.
+    """Return whether another run has started to create the cluster with CAs that are not in ``trusts``.
 
-    Of several such runs at once each may have got some hosts, and then none starts a server. The one that got the first
-    host can be run again.
+    Concurrent runs may each have written their CAs to some of the hosts, and then no run starts a server. The run whose
+    CAs are on the first host may be repeated, so the result is false for that run.
     """
     known_authorities = {
         spec.host: [
@@ -187,7 +196,7 @@ def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | N
 
 
 def _authorities_on(spec: MemberSpec, observed: ObservedHost) -> dict[str, str]:
-    """The files with authorities that the collection has on a host, by path."""
+    """Return the contents of the CA files that the collection has written on a host, by path."""
     own = f"{certificate_directory(spec.config_dir)}/"
     return {
         file.path: file.text for file in observed.certificates if file.path.startswith(own) and is_authority(file.path)
@@ -195,9 +204,12 @@ def _authorities_on(spec: MemberSpec, observed: ObservedHost) -> dict[str, str]:
 
 
 def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]) -> dict[str, t.Any]:
-    """Options of the module ``certificate_files`` for one host. Removes authorities that are no longer used.
+    """Return the options of the module ``certificate_files`` for one host, including the unused CA files to remove.
 
-    A proxy is the last to change to new files. Until then, it starts again with the former ones.
+    Nothing is removed while the host has files for a rollback or runs a proxy. A proxy switches to new files last, and
+    restarts with the previous files until then.
+
+    :param environment: the server's desired environment.
     """
     directory = certificate_directory(spec.config_dir)
     used = {*environment.values(), *observed.running.values(), *(observed.files.environment or {}).values()}
@@ -226,11 +238,13 @@ def sign_for(
     digests: t.Mapping[str, str],
     refusals: Refusals,
 ) -> t.Callable[[t.Mapping[str, str]], dict[str, str]]:
-    """A function that signs a host's public keys, and returns the files for the host by name.
+    """Return a function that signs a host's public keys, and returns its certificates and CA files by file name.
 
-    :param leaves: the certificates to sign; others stay as they are.
-    :param digests: of the authorities that the plan was made with, by kind.
-    :raises PlanRefused: the directory has changed since.
+    The function raises ``PlanRefused`` if the CAs in the directory have changed since the plan was made.
+
+    :param names: the host names and addresses for the certificates.
+    :param leaves: the certificates to sign, ``server`` or ``peer``. The host keeps its other certificates.
+    :param digests: the digests of the CA files that the plan was made with, by kind.
     """
 
     def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
@@ -247,7 +261,7 @@ def sign_for(
 
 
 def connected(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSpec, ...]:
-    """The specs with their connections, which accept the authorities of ``trusts``."""
+    """Return the specs with ``connections`` set for a TLS step and for the CA files in ``trusts``."""
     digests = [trusts[kind].digest if kind in trusts else "" for kind in KINDS]
     return tuple(dataclasses.replace(spec, connections=change.connections(*digests)) for spec in specs)
 
@@ -255,7 +269,12 @@ def connected(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSp
 def _refuse_other_clocks(
     observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals
 ) -> None:
-    """Refuse to sign certificates that hosts would not accept yet, or not for long."""
+    """Refuse the run if a host's clock is too far from the controller's clock to use new certificates.
+
+    That is the case if the clock is before ``valid_from``, or more than a day ahead.
+
+    :raises PlanRefused: a clock differs too much.
+    """
     for host, observed_host in observed.items():
         difference = observed_host.clock - now.timestamp()
         is_early = observed_host.clock < valid_from.timestamp()
@@ -266,7 +285,10 @@ def _refuse_other_clocks(
 
 
 def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, refusals: Refusals) -> None:
-    """Refuse new members that the others would reject: members join before the others accept a new authority."""
+    """Refuse to add members while the existing members do not trust the new peer CA yet.
+
+    Members join before the existing members are restarted, so the new members' certificates would be rejected.
+    """
     trust = trusts[PEERS]
     joining = [spec.host for spec in specs if not environment_of(observed[spec.host])]
     if joining and trust.uncrossed and not trusted_everywhere(PEERS, specs, observed, trusts):
@@ -276,7 +298,10 @@ def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, r
 def _refuse_required_names(
     specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names], refusals: Refusals
 ) -> None:
-    """Refuse certificates without the names that members require of each other, by their settings now or then."""
+    """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
+
+    Both the desired settings and the current settings of members with other certificates are checked.
+    """
     for spec in specs if len(specs) > 1 else ():
         running = environment_of(observed[spec.host])
         former = {} if is_managed(spec, running) else running
@@ -296,9 +321,10 @@ def _refuse_required_names(
 
 
 def _unknown_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
-    """Return the members' files with CAs for peers that another cluster may have replaced in a common directory.
+    """Return the members' peer CA files that the directory lacks, if the directory has all of their client CAs.
 
-    Such a directory has all of the members' CAs for clients, unlike another cluster's directory or an older copy.
+    Another cluster that shares the directory may then have rotated the peer CA. Another cluster's own directory, or an
+    older copy, would not have the client CAs.
     """
     clients = "".join(trusted.get(CLIENTS, ()))
     if trusts is None or not clients or not all(_known_authorities(clients, trusts)):
@@ -307,10 +333,10 @@ def _unknown_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | No
 
 
 def _previous_authorities(files: t.Sequence[TrustedFile]) -> str:
-    """Return the CAs that members keep trusting if the user replaces CAs that the directory does not have.
+    """Return the PEM bundle of CAs that members keep trusting if the user replaces CAs that the directory lacks.
 
-    These are the CAs that most members agree on. Without any, as with a single member, the user's request covers what
-    the members report, and the plan shows it.
+    These are the CAs that most members agree on. If there are none, as with a single member, the user's request covers
+    the CAs that the members report, and the plan shows them.
     """
     reported = [file for file in files if file.is_intact] or files
     authorities = agreed_authorities(files) or [
@@ -320,7 +346,7 @@ def _previous_authorities(files: t.Sequence[TrustedFile]) -> str:
 
 
 def _taken_over(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
-    """Describe the CAs that an update copies from members into the directory."""
+    """Return the subject names of the CAs that an update copies from the members into the directory."""
     reported = "".join((*update.trusted.values(), update.replaced_peers))
     previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
     return [
@@ -331,23 +357,27 @@ def _taken_over(update: Update, before: Trusts | None, after: Trusts) -> list[st
 
 
 def _has_unknown(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:
-    """Whether members accept authorities of some kind of which the directory has none."""
+    """Return whether, for clients or for peers, the directory has none of the CAs that the members trust."""
     return any(texts and not any(_is_known(text, trusts) for text in texts) for texts in trusted.values())
 
 
 def _refuse_authority(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:
+    """Refuse the run because the directory lacks the cluster's CA or has a different CA.
+
+    :param location: the words of the message that say where the cluster's CA was seen.
+    """
     state = "is missing from" if trusts is None else "is not the one in"
     aside = "" if trusts is None else f"move {directory.path} aside and "
     refusals.refuse("authority-missing/directory", directory.path, location=location, state=state, aside=aside)
 
 
 def _is_known(text: str, trusts: Trusts | None) -> bool:
-    """Whether the directory has one of the authorities in a text."""
+    """Return whether ``trusts`` has at least one of the CAs in a PEM string."""
     return any(_known_authorities(text, trusts))
 
 
 def _known_authorities(text: str, trusts: Trusts | None) -> list[bool]:
-    """Whether the directory has it, for each of the authorities in a text."""
+    """Return a boolean for each CA in a PEM string: whether ``trusts`` has a CA with the same name and key."""
     trusted = [
         certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)
     ]

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds a cluster's own authorities, and separates clusters that have had the same directory.
+"""Find a cluster's own CA directory, and separate clusters that have shared a directory.
 
-Released versions gave it to all clusters of one name beside an inventory. The first one that runs keeps it. Another one
-gets a copy, and replaces the authorities there like with ``etcd_tls_new_authority``.
+Earlier versions gave one directory to all clusters of the same name next to an inventory. The first cluster to run
+keeps that directory. Any other cluster gets a copy, and rotates the CAs in the copy as with ``etcd_tls_new_authority``.
 """
 
 from __future__ import annotations
@@ -39,9 +39,10 @@ _SUCCESSOR = (
 
 
 class OwnAuthorities(t.NamedTuple):
-    """``path`` is the directory. ``replaces``: another cluster has the same authority, and this one gets a new one.
+    """The CA directory that a cluster uses.
 
-    ``note`` is what is left to do for that.
+    :ivar replaces: another cluster has the same CA, so this cluster must rotate its CAs.
+    :ivar note: a message about the consequences for applications, and about what the user still has to do.
     """
 
     path: str
@@ -59,13 +60,18 @@ def own_authorities(
     restored: Identity | None = None,
     check_mode: bool,
 ) -> OwnAuthorities:
-    """The authorities of a cluster.
+    """Find the CA directory of a cluster, and copy the default directory if another cluster shares its CA.
 
-    :param path: the directory by the variables.
-    :param accepted: the files with the authorities that members accept from clients.
-    :param is_certified: whether one of some CAs has signed a member's certificate for its address in the inventory.
-    :param restored: whose snapshot the cluster gets, if one is restored.
-    :raises InvalidInput: it cannot be decided whose a directory is.
+    If the user has named the directory for this run, the cluster is recorded as its owner, unless the owner is in
+    another inventory. Nothing is written in check mode.
+
+    :param path: the directory that ``etcd_tls_dir`` names.
+    :param accepted: the contents of the CA files with which the members verify clients.
+    :param open_directory: returns the ``Directory`` for a path.
+    :param is_certified: returns whether any of the given CAs has signed a member's certificate for its inventory
+        address.
+    :param restored: the cluster whose snapshot is being restored, if any.
+    :raises InvalidInput: the owner of a directory is uncertain.
     """
     directory = open_directory(path)
     if directory.is_given:
@@ -84,12 +90,14 @@ def own_authorities(
         known_to_members = [chosen.authority]
 
     def accepts(directory: str) -> bool:
+        """Return whether the members use the client CA in a directory."""
         trust = _trust(open_directory(directory)) if known_to_members else None
         if trust is None or not _has(known_to_members, trust):
             return False
         return chosen is not None or is_certified((trust.authority, *trust.previous))
 
     def is_used(directory: str) -> bool:
+        """Return whether a directory has a CA that the collection generated, or has unusable files."""
         with contextlib.suppress(InvalidInput):
             trusts = open_directory(directory).trusts() or {}
             return any(certificates.is_generated(trust.authority) for trust in trusts.values())
@@ -108,7 +116,14 @@ def own_authorities(
 def _separation(
     own: str, path: str, owner: NamedCluster | None, target: str, open_directory: t.Callable[[str], Directory]
 ) -> tuple[bool, str]:
-    """Whether a cluster has the same authority as another one, and what is left to do if it has, or had."""
+    """Return whether the cluster still shares its CA with another cluster, and a note on the remaining steps.
+
+    The note is empty if the clusters never shared a CA or are fully separated.
+
+    :param own: the directory from which this cluster's CAs are read.
+    :param path: the default directory, which belongs to the other cluster ``owner``.
+    :param target: this cluster's directory, which may not exist yet in check mode.
+    """
     present, theirs = (_trust(open_directory(each)) for each in (own, path))
     if theirs is None or not certificates.is_generated(theirs.authority):
         return False, ""
@@ -131,7 +146,7 @@ def _separation(
 def _note(
     path: str, cluster: NamedCluster, restored: Identity | None, open_directory: t.Callable[[str], Directory]
 ) -> str:
-    """What follows for applications if the machines of a cluster are new."""
+    """Return a note on whether applications keep their certificates when a cluster has new machines, or ``""``."""
     if cluster.ids or not is_default(path, cluster):
         return ""
     if _trust(open_directory(path)) is None:
@@ -143,12 +158,13 @@ def _note(
 
 
 def _trust(directory: Directory) -> Trust | None:
-    with contextlib.suppress(InvalidInput):  # is reported where the file is used
+    """Return a directory's ``Trust`` for clients, or ``None`` if the CAs are missing or unusable."""
+    with contextlib.suppress(InvalidInput):  # the error is reported later, when the file is used
         return (directory.trusts() or {}).get(CLIENTS)
     return None
 
 
 def _has(authorities: t.Iterable[t.Any], trust: Trust) -> bool:
-    """Whether the present or the previous authority of a directory is among these."""
+    """Return whether ``authorities`` includes the current or the previous CA of ``trust``."""
     own = (trust.authority, *trust.previous)
     return any(certificates.has_same_key(authority, other) for authority in authorities for other in own)

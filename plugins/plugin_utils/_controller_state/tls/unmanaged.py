@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether members with certificates of another tool can change to those of the collection while they serve.
+"""Check that running members can switch from another tool's certificates to the collection's certificates.
 
-During the change some members have their former certificates, and others have new ones. All of them and applications
-must accept each other, which works if the former authority issues the new certificates. Pure but for ``cryptography``.
+During the switch, some members have their previous certificates and others have new certificates. All members and
+applications must accept each other, which works if the previous CA issues the new certificates. This module does no
+I/O.
 """
 
 from __future__ import annotations
@@ -21,16 +22,19 @@ from . import certificates
 from .directory import CLIENTS, PEERS, Trust, Trusts
 
 _PREFIXES = {CLIENTS: "", PEERS: "peer-"}
-_LEAVES = ("server.crt", "peer.crt")  # as the collection names them
+_LEAVES = ("server.crt", "peer.crt")  # the collection's file names
 _LISTENERS = {CLIENTS: "ETCD_LISTEN_CLIENT_URLS", PEERS: "ETCD_LISTEN_PEER_URLS"}
 
 
 @dataclasses.dataclass(frozen=True)
 class FormerCertificate:
-    """What a running member with certificates of another tool presents at one port, and which authorities it accepts.
+    """Another tool's certificate that a running member presents on one port, and the CAs that it trusts there.
 
-    ``path`` is the file of the certificate, ``key_path`` that of its key, and ``trusted_path`` that of the authorities,
-    empty if it has none. The texts are empty if they could not be read.
+    :ivar kind: ``CLIENTS`` or ``PEERS``.
+    :ivar path: the path of the certificate file.
+    :ivar text: the content of the certificate file, or an empty string if it could not be read.
+    :ivar trusted_path: the path of the CA file, or an empty string if no CA file is set.
+    :ivar trusted: the content of the CA file, or an empty string if it could not be read.
     """
 
     host: str
@@ -43,13 +47,13 @@ class FormerCertificate:
 
 
 def former_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[FormerCertificate]:
-    """Those of all running members, for each kind of connection that has TLS."""
+    """Yield a ``FormerCertificate`` for each TLS port of each running member that has another tool's certificates."""
     for spec in specs:
         host = observed[spec.host]
         if host.process is None or host.unused or is_managed(spec, host.process.environment):
             continue
         environment = host.process.environment
-        # The files in use come first.
+        # The files in use are listed first, so reversing the list lets them win.
         texts = {name: file.text for file in reversed(host.certificates) for name in file.settings}
         for kind, prefix in _PREFIXES.items():
             if "https:" in environment.get(_LISTENERS[kind], ""):
@@ -61,7 +65,10 @@ def former_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[For
 
 
 def refuse_split_pairs(specs: Specs, former: t.Sequence[FormerCertificate], refusals: Refusals) -> None:
-    """Refuse to replace a certificate in use, but not its key: etcd reads both for each connection."""
+    """Refuse the run if it would overwrite a certificate that is in use, but not the matching key.
+
+    etcd reads both files for each connection, so the server would stop accepting connections.
+    """
     directories = {spec.host: certificate_directory(spec.config_dir) for spec in specs}
     for certificate in former:
         directory, _slash, name = certificate.path.rpartition("/")
@@ -81,9 +88,10 @@ def refuse_split_pairs(specs: Specs, former: t.Sequence[FormerCertificate], refu
 def refuse_rejected_certificates(
     former: t.Sequence[FormerCertificate], trusts: Trusts, directory: str, refusals: Refusals
 ) -> None:
-    """Refuse new certificates that members or applications would reject as long as some have their former ones.
+    """Refuse the run if members or applications would be rejected while old and new certificates are mixed.
 
-    :param trusts: what members are to accept, and the authorities that sign for them.
+    :param trusts: the CAs that the members will trust, and that sign the new certificates.
+    :param directory: the path of the CA directory, for messages.
     """
     issued: dict[str, list[FormerCertificate]] = {}
     accepted: dict[str, dict[str, None]] = {}
@@ -119,7 +127,10 @@ def refuse_rejected_certificates(
 
 
 def _is_accepted(trust: Trust, text: str) -> bool:
-    """Whether members that accept the authorities in a text accept what the present one signs, with its chain."""
+    """Return whether a member that trusts the CAs in a PEM string accepts certificates from the current CA.
+
+    The CA's intermediates count. If the string has no parsable CA, the result is true.
+    """
     before = certificates.readable_certificates(text)
     if not before:
         return True
@@ -132,7 +143,10 @@ def _is_accepted(trust: Trust, text: str) -> bool:
 
 
 def _includes(trust: Trust, text: str) -> bool:
-    """Whether members will accept all authorities in a text. An empty one has not been read, as it is too long."""
+    """Return whether ``trust`` contains all CAs in a PEM string.
+
+    An empty string counts as included: it stands for a file that was too long to be read.
+    """
     before, after = map(certificates.readable_certificates, (text, trust.text))
     if not before:
         return not text

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What makes a cluster slow or will stop it, from what its members and their hosts show. Pure."""
+"""Diagnose what slows a cluster down or threatens to stop it, from the metrics of its members and hosts."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ from ....module_utils._core.version import Version
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.settings import environment_variable, in_effect
 
-# --- Histograms as Prometheus has them ---
+# --- Prometheus histograms ---
 
 _SHARE = 0.99
 _FEWEST = 3
@@ -46,14 +46,17 @@ _FEWEST = 3
 
 @dataclasses.dataclass(frozen=True)
 class Histogram:
-    """How many events took at most so many seconds, by ascending bounds. The last bound is infinite."""
+    """A cumulative Prometheus histogram of durations.
+
+    ``counts[i]`` events took at most ``bounds[i]`` seconds. The bounds ascend, and the last bound is infinite.
+    """
 
     bounds: tuple[float, ...] = (math.inf,)
     counts: tuple[float, ...] = (0.0,)
 
     @classmethod
     def read(cls, values: t.Mapping[str, float], name: str) -> Histogram:
-        """The histogram ``name`` from a server's metrics, empty if there is none."""
+        """Build the histogram ``name`` from a server's metrics, or an empty histogram if the metric is missing."""
         start, end = f'{name}_bucket{{le="', '"}'
         buckets = sorted(
             (float(series[len(start) : -len(end)]), count)
@@ -63,22 +66,24 @@ class Histogram:
         return cls(*zip(*buckets)) if buckets else cls()
 
     def since(self, earlier: Histogram) -> Histogram:
-        """The events after an earlier histogram of the same process."""
+        """Return a histogram of only the events that happened after an ``earlier`` reading of the same process."""
         return Histogram(self.bounds, tuple(now - before for now, before in zip(self.counts, earlier.counts)))
 
     @property
     def total(self) -> float:
+        """The number of all events."""
         return self.counts[-1]
 
     @property
     def percentile(self) -> float:
-        """The seconds within which 99 % of the events were over, as ``histogram_quantile`` estimates it."""
+        """The 99th percentile in seconds, estimated like Prometheus's ``histogram_quantile``."""
         return _between(_SHARE * self.total, self.counts, self.bounds)
 
     def exceeds(self, limit: float) -> bool:
-        """Whether more than 1 % of the events took longer than ``limit``, by more than chance explains.
+        """Return whether significantly more than 1 % of the events took longer than ``limit`` seconds.
 
-        Few events prove it only if most of them did: then one that had to wait does not count.
+        The number of slow events must be at least 3, and more than three standard deviations above 1 %. A single
+        delayed event in a small sample therefore does not count.
         """
         slow = self.total - _between(limit, self.bounds, self.counts)
         expected = (1 - _SHARE) * self.total
@@ -86,7 +91,10 @@ class Histogram:
 
 
 def _between(at: float, places: t.Iterable[float], values: t.Iterable[float]) -> float:
-    """The value at a place, estimated from those at ascending ones, or the one before it if the next has no end."""
+    """Interpolate linearly between the points (``places``, ``values``), and return the value for ``at``.
+
+    The places ascend, and the line starts at (0, 0). If the next point is infinite, return the previous point's value.
+    """
     former, lower = 0.0, 0.0
     for place, value in zip(places, values):
         if place >= at and place > former:
@@ -96,11 +104,11 @@ def _between(at: float, places: t.Iterable[float], values: t.Iterable[float]) ->
     return 0.0
 
 
-# --- What makes a cluster slow or will stop it, from what its members and their hosts show ---
+# --- Findings ---
 
 _DAY = 86400
-_FEW = 100  # writes during the measurement
-_ENOUGH = 1000  # writes since the start, the first of which are slow everywhere
+_FEW = 100  # with fewer writes during the measurement, the writes since the server's start are used
+_ENOUGH = 1000  # the first writes after a start are slow on any disk
 _WRITES = (
     ("writes to the log", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
     ("commits to the database", "etcd_disk_backend_commit_duration_seconds", DATABASE_COMMIT),
@@ -129,44 +137,46 @@ class Server(t.NamedTuple):
 
     @property
     def id(self) -> str:
+        """The member ID that the server reports, or else the member ID in its data."""
         status = self.host.local.status if self.host.local is not None else None
         return status.member_id if status is not None else self.host.data.member_id
 
     @property
     def version(self) -> str:
+        """The etcd version that the server reports, or an empty string."""
         versions = self.host.local.versions if self.host.local is not None else None
         return versions.server if versions is not None else ""
 
     @property
     def age(self) -> float:
-        """The seconds since its start."""
+        """The seconds since the etcd process started."""
         return self.performance.after.time - self.value("process_start_time_seconds")
 
     @property
     def waits(self) -> float:
-        """See ``waiting_share``."""
+        """The fraction of its runnable time that the process spent waiting for a CPU."""
         return waiting_share(self.performance.ran, self.performance.waited)
 
     def value(self, series: str) -> float:
-        """A present metric, 0 if it is missing."""
+        """Return a metric's value at the end of the measurement, or 0 if the metric is missing."""
         return self.performance.after.series.get(series, 0.0)
 
     def setting(self, name: str) -> str:
-        """What a setting means, with the same text for ``1h`` and ``60m``."""
+        """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal."""
         return in_effect(name, self.configured(name), self.host.version or _OLDEST)
 
     def configured(self, name: str) -> str:
-        """A setting as the server has it, empty for the default."""
+        """Return a setting exactly as it is configured on the server, or an empty string if it is not set."""
         return self.host.running.get(environment_variable(name), "")
 
     @property
     def stands_by(self) -> bool:
-        """Whether it is a learner in another data center."""
+        """Whether the server is a standby member."""
         return STANDS_BY in self.host.running
 
 
 def findings_of(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
-    """The findings about a cluster, the most urgent first."""
+    """Run all checks on a cluster's measured servers, and return the findings, the most urgent first."""
     if not servers:
         return ()
     own = [(code, server.name, check(server)) for code, check in _OWN_CHECKS.items() for server in servers]
@@ -179,35 +189,48 @@ _Evidence = t.Iterator[t.Tuple[str, str, str]]
 
 
 def _open_files(server: Server) -> str:
+    """Describe the server's open files if they are close to the limit, or else return an empty string."""
     files, limit = server.value("process_open_fds"), server.value("process_max_fds")
     return f"etcd has {files:,.0f} of {limit:,.0f} files and connections open" if files > OPEN_FILES * limit > 0 else ""
 
 
 def _volume(server: Server) -> str:
+    """Describe the container volume that holds the server's data, or return an empty string if there is none."""
     volume = volume_of(server.host.data.path)
     return f"`volume prune` deletes {volume}" if volume else ""
 
 
 def _package(server: Server) -> str:
+    """Name the installed etcd package whose scripts can affect the server, or return an empty string."""
     return f"{server.host.files.package} is installed" if server.host.files.package else ""
 
 
 def _memory(server: Server) -> str:
+    """Describe the memory usage if it is close to the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
     return f"{size_text(used)} of {size_text(limit)} are in use" if used > MEMORY * limit > 0 else ""
 
 
 def _processors(server: Server) -> str:
+    """Describe how long etcd waits for a CPU if that is excessive, or else return an empty string."""
     return f"etcd has to wait for one {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
 
 
 def _slow_disk(server: Server) -> str:
+    """Describe slow WAL writes, or else slow database commits, or return an empty string if neither is slow."""
     reasons = (_slow_writes(server, writes, series, limit) for writes, series, limit in _WRITES)
     return next(filter(None, reasons), "")
 
 
 def _slow_writes(server: Server, writes: str, series: str, limit: float) -> str:
-    """The evidence from the time of the measurement. Without writes in it, that since a start within the last day."""
+    """Describe the latency in the histogram ``series`` if it exceeds the limit, or else return an empty string.
+
+    The writes during the measurement are used. If there were few, and the server started within the last day, all
+    writes since its start are used too.
+
+    :param writes: what the message calls these writes.
+    :param limit: the acceptable 99th percentile in seconds.
+    """
     before, after = server.performance.before, server.performance.after
     ever = Histogram.read(after.series, series)
     recent = ever.since(Histogram.read(before.series, series))
@@ -222,6 +245,7 @@ def _slow_writes(server: Server, writes: str, series: str, limit: float) -> str:
 
 
 def _slow_network(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval."""
     names = {server.id: server.name for server in servers}
     peers = [(peer.round_trip, server, peer) for server in servers for peer in server.performance.peers]
     if not peers:
@@ -238,13 +262,17 @@ def _slow_network(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _leader_changes(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``leader-unstable`` if the leader has changed too often in the last hour."""
     changes = max(server.performance.leader_changes for server in servers)
     if changes > LEADER_CHANGES:
         yield "leader-unstable", "", f"{changes} times in the last hour"
 
 
 def _lagging(servers: t.Sequence[Server]) -> _Evidence:
-    """A member that still lacks what the leader had earlier does lag, however busy the cluster is."""
+    """Yield ``member-lags`` for each voter that is far behind what the leader had committed at least a second earlier.
+
+    Comparing with the leader's earlier state avoids false findings in a busy cluster.
+    """
     leader = next((server for server in servers if server.value("etcd_server_is_leader")), None)
     if leader is None:
         return
@@ -265,7 +293,10 @@ def _lagging(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _clocks(servers: t.Sequence[Server]) -> _Evidence:
-    """Clocks that differ from the middle one, as the member with the most peers sees them."""
+    """Yield ``clock-differs`` for each member whose clock is too far from the median clock.
+
+    The offsets are taken from the member that has measured the most peers.
+    """
     viewer = max(servers, key=lambda server: len(server.performance.peers))
     names = {server.id: server.name for server in servers}
     clocks = [*viewer.performance.peers, ObservedPeer(viewer.id, 0.0, 0.0)]
@@ -282,6 +313,7 @@ def _clocks(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _history(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately."""
     if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
         return
     server = max(servers, key=lambda candidate: candidate.age)
@@ -292,12 +324,16 @@ def _history(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _compacted_long_ago(server: Server) -> bool:
-    """Whether the last compaction is more than a day ago. Unknown before 3.5, and for servers that started since."""
+    """Return whether the last compaction is known to be more than a day ago.
+
+    That is unknown before etcd 3.5, and for a server that started within the last day.
+    """
     last = server.performance.after.series.get("etcd_debugging_mvcc_db_compaction_last")
     return last is not None and min(server.performance.after.time - last, server.age) > _DAY
 
 
 def _versions(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``versions-differ`` if the members run different etcd versions."""
     versions = {server.name: server.version for server in servers if server.version}
     differences = _differences(versions, versions)
     if differences:
@@ -305,8 +341,9 @@ def _versions(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _settings(servers: t.Sequence[Server]) -> _Evidence:
+    """Yield ``settings-differ`` if members other than standby members differ in settings that should be equal."""
     differences = []
-    servers = [server for server in servers if not server.stands_by]  # which has no quota
+    servers = [server for server in servers if not server.stands_by]  # standby members have no quota
     for name in _COMMON_SETTINGS:
         meanings = {server.name: server.setting(name) for server in servers}
         texts = {server.name: server.configured(name) or server.setting(name) for server in servers}
@@ -316,7 +353,11 @@ def _settings(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> str:
-    """Which members have which text; empty if all mean the same."""
+    """Describe which members have which value, such as "1h on a and b, 2h on c", or return ``""`` if all agree.
+
+    :param texts: the value to show, by member name.
+    :param meanings: the normalized value to compare, by member name.
+    """
     members: dict[str, list[str]] = collections.defaultdict(list)
     for name, meaning in meanings.items():
         members[meaning].append(name)
@@ -325,7 +366,7 @@ def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> s
     return ", ".join(f"{texts[names[0]]} on {' and '.join(names)}" for names in members.values())
 
 
-# What each server shows by itself, and then what they show together.
+# The checks of a single server, by finding code, and then the checks that compare servers.
 _OWN_CHECKS = {
     "data-in-volume": _volume,
     "open-files-high": _open_files,

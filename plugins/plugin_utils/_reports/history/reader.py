@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which host reads the log of each cluster. Pure."""
+"""Choose the host whose WAL is read for the history of each cluster. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -12,12 +12,14 @@ Log = t.Mapping[str, t.Any]
 
 
 def readers_of(logs: t.Mapping[str, Log]) -> dict[str, str]:
-    """For each host, the one that reads the log of its cluster: whose member was not behind, and that has most of it.
+    """Map each host to the host whose WAL is read for its cluster.
 
-    :param logs: how much each host has, as ``history_info`` returns it.
+    That is the host whose WAL covers most of the requested period, among the members that were not lagging.
+
+    :param logs: the extent of each host's WAL, as ``history_info`` returns it.
     """
     clusters: list[list[str]] = []
-    # A host without data has no IDs. It is in the first cluster of its name.
+    # A host without data has no cluster IDs. It is assigned to the first cluster that has its cluster name.
     for host in sorted(logs, key=lambda host: not logs[host]["ids"]):
         own = next((hosts for hosts in clusters if _is_same(logs[hosts[0]], logs[host])), None)
         if own is None:
@@ -28,11 +30,15 @@ def readers_of(logs: t.Mapping[str, Log]) -> dict[str, str]:
 
 
 def _is_same(one: Log, other: Log) -> bool:
-    """Two clusters can have one name."""
+    """Return whether two hosts belong to the same cluster.
+
+    Two clusters can have the same name, so the hosts must also share a cluster ID if both have IDs.
+    """
     comparable = one["ids"] and other["ids"]
     return bool(one["cluster"] == other["cluster"] and not (comparable and set(one["ids"]).isdisjoint(other["ids"])))
 
 
 def _reader(hosts: t.Sequence[str], logs: t.Mapping[str, Log]) -> str:
+    """Return the host whose WAL covers the most seconds, among the hosts whose members were not lagging."""
     newest = max(logs[host]["before"] for host in hosts)
     return max((host for host in hosts if logs[host]["reached"] >= newest), key=lambda host: logs[host]["seconds"])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of the history, with times in the zone of the controller. Pure."""
+"""Format the history of changes as a table, with times in the controller's time zone."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ....module_utils._core.duration import moment_option, moment_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned, shortened, variable_option
 
-_NAME, _VALUE = 60, 100  # columns
+_NAME, _VALUE = 60, 100  # longer keys and values are shortened
 _DAY = "%Y-%m-%d"
 _UNCERTAIN = ", or refused: not known whether it was applied"
 _LEAVE_OTHERS = "-e etcd_restore_keys_overwrite=false"
@@ -23,27 +23,31 @@ Data = t.Mapping[str, t.Any]
 
 
 def with_times(changes: t.Iterable[Data], others: t.Iterable[t.Sequence[float | None]]) -> t.Iterator[dict[str, t.Any]]:
-    """Changes with the time when most members had them: one that was down has what was written meanwhile later.
+    """Yield each change with its ``time`` set to the median of the times at which the members recorded it.
 
-    :param others: when the other members' logs had each change.
+    The median is used because a member that was down receives the changes late. ``first`` is set to the earliest time.
+    A change without any exact time is yielded unchanged.
+
+    :param others: for each other member, the time at which its WAL had each change, or ``None``.
     """
     for change, *seen in zip(changes, *others):
         times = sorted(moment for moment in (*seen, change["time"] if change["exact"] else None) if moment is not None)
-        # Any log can restore what was before the first time, even if the clocks of hosts differ.
+        # Every member's WAL can restore the state before the earliest time, even if the hosts' clocks differ.
         known = {"time": times[(len(times) - 1) // 2], "exact": True, "first": times[0]} if times else {}
         yield {**change, **known}
 
 
 def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
-    """A table for a terminal, and what to do next.
+    """Format the history as a table for a terminal, followed by notes on gaps and on how to restore deleted keys.
 
-    :param keys: what the names of the keys begin with that were asked for.
-    :param source: where the changes were read.
+    :param keys: the key prefixes that the user asked for.
     :param restore: the command that restores the cluster.
+    :param values: whether to add a column with the values.
+    :param source: words for the title that say where the changes were read.
     """
     changes = result["changes"]
     since, until = (_local(result[name]) for name in ("since", "until"))
-    if since.utcoffset() != until.utcoffset():  # clocks show an hour twice, or not at all
+    if since.utcoffset() != until.utcoffset():  # daylight saving time repeats or skips an hour, so use UTC
         since, until = (moment.astimezone(dt.timezone.utc) for moment in (since, until))
     several_days = since.date() != until.date()
     where = f" below {', '.join(keys)}" if keys else ""
@@ -69,10 +73,12 @@ def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool =
 
 
 def _local(moment: float) -> dt.datetime:
+    """Convert seconds since the epoch to a time in the controller's time zone."""
     return dt.datetime.fromtimestamp(moment, dt.timezone.utc).astimezone()
 
 
 def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bool) -> list[str]:
+    """Return the table cells for one change. The time includes the date if the table covers ``several_days``."""
     moment = dt.datetime.fromtimestamp(change["time"], zone)
     clock = f"{moment:%H:%M:%S}.{moment.microsecond // 100_000}"
     users, members = (" or ".join(each or "-" for each in change[name]) for name in ("users", "members"))
@@ -88,7 +94,7 @@ def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bo
 
 
 def _keys_text(change: Data) -> str:
-    """What happened to one key or several."""
+    """Describe what a change did to its key, or to how many keys below which prefix."""
     first, count = change["key_changes"][0], change["count"]
     if count > 1:
         actions = {key["action"] for key in change["key_changes"]}
@@ -104,13 +110,17 @@ def _keys_text(change: Data) -> str:
 
 
 def _value_text(change: Data) -> str:
+    """Return the shortened new value, or else the previous value, of a single-key change; otherwise ``""``."""
     key = change["key_changes"][0] if change["count"] == 1 else {}
     value = key.get("value") if key.get("value") is not None else key.get("former_value")
     return "" if value is None else shortened(value, _VALUE)
 
 
 def _remedy(changes: t.Sequence[Data], restore: str) -> list[str]:
-    """How to bring back the most keys that one request has deleted, and leave others whose names begin like theirs."""
+    """Return a line with the command that restores the keys of the largest deletion, or an empty list without one.
+
+    The command does not overwrite existing keys that have the same prefix.
+    """
     deleted = [
         change
         for change in changes

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is done about alerts, and what only a person may decide. Pure."""
+"""Decide which playbook responds to an alert, and which alerts need an operator. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -11,16 +11,17 @@ import typing as t
 
 DAY = 86400.0
 TRIES = 3
-"""How often a playbook runs for a cluster within a day."""
+"""The maximum number of automatic runs of one playbook for one cluster within a day."""
 
-# By the name of the alert; that of an alarm is followed by its type. The playbooks run in this order.
+# The playbook for each alert name, in the order in which the playbooks run. The name of an alarm's alert is followed by
+# the type of the alarm.
 AUTOMATIC = {
     "etcdMemberDown": "quorum.etcd.site",
     "etcdCertificateExpires": "quorum.etcd.site",
     "etcdAlarm NOSPACE": "quorum.etcd.defragment",
     "etcdBackupOverdue": "quorum.etcd.backup",
 }
-# Data or the quorum are at stake. While one of these fires, nothing is done to the cluster.
+# Alerts that put data or the quorum at risk. While any of these fires, nothing runs automatically for the cluster.
 MANUAL = {
     "etcdClustersMixed": "quorum.etcd.status",
     "etcdInsufficientMembers": "quorum.etcd.site",
@@ -44,9 +45,11 @@ class Remedy:
 
 @dataclasses.dataclass(frozen=True)
 class Attempt:
-    """A playbook that has run for a cluster, with the outcome that the callback ``outcome`` has written, if any.
+    """A playbook run for a cluster, with the outcome that the callback ``outcome`` has written, if any.
 
-    ``inventory`` is the name of the inventory, since another one beside it may have a cluster of the same name.
+    :ivar time: when the run started, in seconds since the epoch.
+    :ivar inventory: the inventory's file name, because another inventory in the directory may have a cluster of the
+        same name.
     """
 
     cluster: str
@@ -57,7 +60,7 @@ class Attempt:
 
 
 def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
-    """What to do about the alerts of a notification. Unknown ones, and those that have ended, are ignored."""
+    """Return the remedies for the alerts of an Alertmanager notification. Unknown and resolved alerts are ignored."""
     names_by_cluster: dict[str, set[str]] = {}
     for alert in alerts:
         labels = alert["labels"]
@@ -68,6 +71,10 @@ def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
 
 
 def _of_cluster(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Remedy]:
+    """Yield a remedy for each playbook that the alerts ``names`` of one cluster call for.
+
+    If any alert needs an operator, only the manual remedies are yielded.
+    """
     table = MANUAL if names & MANUAL.keys() else AUTOMATIC
     for playbook in dict.fromkeys(table.values()):
         causes = tuple(name for name in table if name in names and table[name] == playbook)
@@ -76,12 +83,18 @@ def _of_cluster(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Remedy]:
 
 
 def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, now: float) -> bool:
-    """Whether the playbook has begun after this time, and succeeded. A clock that was ahead has dated some later."""
+    """Return whether a successful run of the remedy's playbook for its cluster has started after ``time``.
+
+    Attempts dated after ``now`` are ignored, because a clock that was ahead has recorded them.
+    """
     return any(time < attempt.time <= now and attempt.outcome in SUCCESS for attempt in _of_remedy(remedy, attempts))
 
 
 def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
-    """Why the playbook does not run by itself; empty if it may."""
+    """Return why a remedy must not run automatically, or an empty string if it may run.
+
+    Either its alerts need an operator, or its playbook has already run ``TRIES`` times within a day.
+    """
     if not remedy.automatic:
         return MIXED if "etcdClustersMixed" in remedy.alerts else AT_STAKE
     outcomes = [attempt.outcome for attempt in _of_remedy(remedy, attempts) if now - DAY < attempt.time <= now]
@@ -91,9 +104,10 @@ def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
 
 
 def needs_person(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
-    """Why a cluster with this status is left to a person, and the playbook to begin with; empty texts if it is not.
+    """Return why a cluster's status needs an operator and which playbook to start with, or two empty strings.
 
-    Members show that themselves, since alerts may be late.
+    An operator is needed if the cluster has no quorum or may be split. The status is checked because alerts may arrive
+    late.
     """
     if shown.get("parts") or shown.get("unidentified"):
         return MIXED, MANUAL["etcdClustersMixed"]
@@ -101,13 +115,14 @@ def needs_person(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
 
 
 def _of_remedy(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Iterator[Attempt]:
+    """Yield the attempts that have the remedy's cluster and playbook."""
     for attempt in attempts:
         if (attempt.cluster, attempt.playbook) == (remedy.cluster, remedy.playbook):
             yield attempt
 
 
 def failure(outcome: t.Mapping[str, t.Any]) -> str:
-    """Why a run did not help, from what the callback ``outcome`` has written; empty if it did."""
+    """Describe why a run failed, given the content of its outcome file, or return an empty string if it succeeded."""
     if outcome.get("outcome") in SUCCESS:
         return ""
     reasons = [f"{each['reason']} [{each['code']}]. {each['remedy']}" for each in outcome.get("refusals", ())]
@@ -117,5 +132,5 @@ def failure(outcome: t.Mapping[str, t.Any]) -> str:
 
 
 def notice(remedy: Remedy, reason: str, command: str) -> str:
-    """What a person gets."""
+    """Format the notification for an operator, with the alerts, the reason, and the command to run next."""
     return f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {reason}\nTo go on, type:\n  {command}"

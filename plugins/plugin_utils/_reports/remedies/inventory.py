@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs playbooks with the user's own inventory.
+"""Run playbooks in response to alerts, directly with the user's inventory.
 
-ansible-rulebook would copy the inventory, without ``group_vars`` and the certificate authorities beside it.
+ansible-rulebook would use a copy of the inventory, without the ``group_vars`` and the CAs next to it.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from .decide import Attempt
 
 _KEPT_ATTEMPTS = 100
 
-# What ansible-runner sets, whatever the user has set.
+# The environment variables that ansible-runner sets, whatever the user has set.
 _OF_RUNNER = {
     "ANSIBLE_CACHE_PLUGIN",
     "ANSIBLE_CACHE_PLUGIN_CONNECTION",
@@ -37,21 +37,27 @@ _OF_RUNNER = {
 
 
 class Inventory:
-    """An inventory with its clusters, and what was run for them because of alerts."""
+    """An inventory with its clusters, and the record of the playbooks that alerts have started for them."""
 
     def __init__(self, path: str, loader: DataLoader) -> None:
-        """:raises InvalidInput: the name of a host's cluster is unknown."""
+        """Load the inventory at ``path``, and group its hosts by cluster.
+
+        :raises InvalidInput: the name of a host's cluster is unknown.
+        """
         self.path = os.path.abspath(path)
         self.directory = self.path if os.path.isdir(self.path) else os.path.dirname(self.path)
         self.clusters = _hosts_by_cluster(self.path, loader)
 
     def command(self, cluster: str, playbook: str) -> list[str]:
-        """The command that runs a playbook, with its arguments, for one cluster."""
+        """Build the ``ansible-playbook`` arguments that run ``playbook``, which may have options, for one cluster."""
         limit = [] if len(self.clusters) == 1 else [f"--limit={','.join(self.clusters[cluster])}"]
         return ["ansible-playbook", f"--inventory={self.path}", *limit, *playbook.split()]
 
     def run(self, command: t.Sequence[str]) -> dict[str, t.Any]:
-        """Run it, and return what the callback ``outcome`` writes; nothing if the run was killed."""
+        """Run an ``ansible-playbook`` command while showing its output, and return the content of its outcome file.
+
+        Return an empty dictionary if the run wrote no outcome, for example because it was killed.
+        """
         with tempfile.TemporaryDirectory() as directory:
             outcome = os.path.join(directory, "outcome.json")
             with subprocess.Popen(
@@ -73,7 +79,7 @@ class Inventory:
             return t.cast("t.Dict[str, t.Any]", json.loads(read_text(outcome) or "{}"))
 
     def status(self, cluster: str) -> dict[str, t.Any]:
-        """What ``quorum.etcd.status`` returns for the cluster; nothing if that fails."""
+        """Run ``quorum.etcd.status``, and return the cluster's status, or an empty dictionary if the run fails."""
         with tempfile.TemporaryDirectory() as directory:
             status = os.path.join(directory, "status.json")
             self.run([*self.command(cluster, "quorum.etcd.status"), f"--extra-vars=etcd_status_file={status}"])
@@ -85,16 +91,20 @@ class Inventory:
         return os.path.join(self.directory, HIDDEN, "remedies.json")
 
     def attempts(self) -> list[Attempt]:
-        """The last ones with this inventory, in order. Released versions have not written which it was."""
+        """Return the recorded attempts for this inventory, the oldest first.
+
+        Attempts without an inventory name, which earlier versions recorded, are included.
+        """
         return [attempt for attempt in self._all_attempts() if attempt.inventory in ("", os.path.basename(self.path))]
 
     def _all_attempts(self) -> list[Attempt]:
+        """Read the attempts of all inventories in the directory from ``remedies.json``."""
         return [Attempt(**attempt) for attempt in json.loads(read_text(self._attempts_file) or "[]")]
 
     def record(self, attempt: Attempt) -> None:
-        """Add an attempt, or replace that of the same time.
+        """Save an attempt in ``remedies.json``, replacing any attempt with the same time. The last 100 are kept.
 
-        :raises OSError: the file beside the inventory cannot be written.
+        :raises OSError: the file cannot be written.
         """
         directory = os.path.dirname(self._attempts_file)
         os.makedirs(directory, mode=0o700, exist_ok=True)
@@ -106,6 +116,7 @@ class Inventory:
 
 
 def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
+    """Load an inventory, and return the hosts of its group ``etcd`` by cluster name."""
     members, hostvars = load_inventory(path, loader, "etcd")
     clusters: dict[str, list[str]] = {}
     for host in known_hosts(members, {"hostvars": hostvars}):
@@ -114,10 +125,11 @@ def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
 
 
 def users_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """The environment as it was before ansible-runner has changed it."""
+    """Return a copy of an environment without the changes that ansible-runner has made to it."""
     variables = {name: value for name, value in environment.items() if name not in _OF_RUNNER}
-    # It appends its own directory, and what is in there prints each line with data for it.
+    # ansible-runner appends its own plugin directory, whose callback adds event data to each line of output.
     variables["ANSIBLE_CALLBACK_PLUGINS"] = variables.get("ANSIBLE_CALLBACK_PLUGINS", "").rpartition(os.pathsep)[0]
-    if variables.get("ANSIBLE_HOST_KEY_CHECKING") == "False":  # ansible-runner's, which leaves any other
+    # ansible-runner's default; it keeps any value of the user
+    if variables.get("ANSIBLE_HOST_KEY_CHECKING") == "False":
         del variables["ANSIBLE_HOST_KEY_CHECKING"]
     return variables

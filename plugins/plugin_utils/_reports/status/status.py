@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The status of clusters, as rows and other data. Pure."""
+"""Build the status of a cluster from the observed state of its hosts. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -26,28 +26,32 @@ from ..._planner.fencing import describe_lost, describe_problems, find_lost_memb
 from ..._planner.split import label_clusters
 from ..findings.findings import APPLIED, Server, findings_of
 
-_CHANGES = 3  # shown
+_CHANGES = 3
 _HOUR = 3600
-_SEGMENT = 64 * 2**20  # the space that etcd needs for a new file of its log
+_SEGMENT = 64 * 2**20  # the space that etcd needs for a new WAL file
 HIDDEN = "cannot be observed without become: true"
 
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """One member, or a host that is not a member.
+    """The status of one member, or of a host that is not a member.
 
     ``role`` is one of:
-    ``leader``, ``follower``, ``learner``;
-    ``unstarted``: listed, but has never started;
-    ``unobserved``: listed, but not observed on any host of the inventory;
-    ``learner (unobserved)``: the same, listed as a learner;
-    ``none``: a host without a listed member;
-    ``unknown``: running but not answering, or it could not be observed;
-    ``down``: not running.
 
-    ``lag`` is the number of raft entries behind the leader. ``since`` is the process's start time (epoch).
-    ``denied``: the server requires authentication. ``valid_until`` is when its certificates expire (epoch).
-    ``stands_by`` is the data center of a member that does.
+    * ``leader``, ``follower`` or ``learner``
+    * ``unstarted``: listed, but has never started
+    * ``unobserved``: listed, but not observed on any host of the inventory
+    * ``learner (unobserved)``: the same, and listed as a learner
+    * ``proxy``: a host that has a proxy instead of a member
+    * ``none``: a host without a listed member
+    * ``unknown``: running but not responding, or impossible to observe
+    * ``down``: not running
+
+    :ivar lag: the number of Raft entries that the member is behind the leader.
+    :ivar since: when the process started, in seconds since the epoch.
+    :ivar denied: the server requires authentication.
+    :ivar valid_until: when the first of the server's certificates expires, in seconds since the epoch.
+    :ivar stands_by: the data center of a standby member, and otherwise empty.
     """
 
     name: str
@@ -70,7 +74,12 @@ class Row:
 
 @dataclasses.dataclass(frozen=True)
 class Backup:
-    """The newest snapshot of a cluster. ``time`` is in seconds since the epoch, and ``count`` how many there are."""
+    """The newest snapshot of a cluster.
+
+    :ivar time: when the snapshot was taken, in seconds since the epoch.
+    :ivar proven: the snapshot is verified.
+    :ivar count: the number of the cluster's snapshots on all hosts.
+    """
 
     host: str
     path: str
@@ -82,7 +91,7 @@ class Backup:
 
 @dataclasses.dataclass(frozen=True)
 class ClusterChange:
-    """What was done on one or several hosts. ``time`` is that of the last one (epoch)."""
+    """A change that a run made on one or more hosts. ``time`` is when the last host changed, since the epoch."""
 
     time: float
     hosts: tuple[str, ...]
@@ -91,24 +100,30 @@ class ClusterChange:
 
 @dataclasses.dataclass(frozen=True)
 class ClusterStatus:
-    """The status of a cluster. ``quorum`` is true if a member returned the linearizable member list.
+    """The status of a cluster. Times are in seconds since the epoch.
 
-    It is ``None`` if the members that could not be observed, or do not list the others, may be a quorum.
-
-    ``parts`` are the clusters if the hosts are in several. Then all together have no ID, quorum or backup. The last
-    part may have the hosts of which it is not known in which they are. It has no ID. ``unidentified`` are the hosts
-    that serve, but do not show the ID of their cluster, so that they may be in another one.
-
-    ``alarms`` are
-    the kinds of raised alarms, including those of former members. ``findings`` are what makes the cluster slow, or will
-    stop it. ``backup`` is the newest snapshot, and ``other_backups`` how many the hosts have of other clusters with
-    this name. ``damaged`` are newer ones, and ``backup_failed`` the hosts whose last scheduled one failed, each with
-    its unit in ``backup_units``. In the spans of time in ``moments``, any moment can be restored. ``stored`` is when
-    something was last stored in the restic repository (epoch), and ``not_stored`` which hosts cannot, and why.
-    ``backups_unknown`` are the hosts whose backup directories do not answer, each with the reason.
-    ``fullest`` is the database that is closest to its quota, and ``free`` what defragmenting it would give back.
-    ``changes`` are the last ones, the newest first. ``reboots`` are the hosts whose machines need a reboot, and why.
-    ``fencing`` describes the members that are fenced, and what keeps fencing from working.
+    :ivar quorum: ``True`` if a member returned the linearizable member list. ``None`` if the members that could not be
+        observed, or that returned no list, may form a quorum.
+    :ivar alarms: the kinds of active alarms, including the alarms of removed members.
+    :ivar backup: the newest snapshot.
+    :ivar other_backups: the number of snapshots on the hosts that belong to other clusters with this name.
+    :ivar backup_failed: the hosts whose last scheduled backup failed.
+    :ivar backup_units: the backup unit of each of these hosts.
+    :ivar damaged: the damaged snapshots that are newer than ``backup``.
+    :ivar moments: the periods within which point-in-time recovery is possible.
+    :ivar scheduled: some host has scheduled backups.
+    :ivar stored: when something was last stored in the restic repository.
+    :ivar not_stored: the hosts that cannot store backups in the repository, each with the reason.
+    :ivar backups_unknown: the hosts whose backup directories do not respond, each with the reason.
+    :ivar fullest: the database that is closest to its quota.
+    :ivar free: the bytes that defragmenting that database would free.
+    :ivar findings: what slows the cluster down or threatens to stop it.
+    :ivar changes: the most recent changes, the newest first.
+    :ivar reboots: the hosts that need a reboot, each with the reason.
+    :ivar fencing: descriptions of the fenced members, and of what keeps fencing from working.
+    :ivar unidentified: the hosts that serve but do not show their cluster ID, and so may be in another cluster.
+    :ivar parts: the status of each cluster if the hosts are in several clusters. The combined status then has no ID,
+        quorum or backup. A last part without an ID may hold the hosts whose cluster is unknown.
     """
 
     name: str
@@ -137,6 +152,7 @@ class ClusterStatus:
 
 
 def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
+    """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot."""
     found = newest_snapshot(own, now)
     if found is None:
         return None
@@ -146,7 +162,10 @@ def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
 
 
 def _changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...]:
-    """The last changes. What hosts did one after the other for the same reason is one change."""
+    """Return the three most recent changes on the hosts, the newest first.
+
+    Consecutive changes with the same description on different hosts are merged if they are within an hour.
+    """
     entries = sorted(
         ((change.time, host, change.text) for host, each in observed.items() for change in each.files.past_changes),
         key=lambda entry: entry[0],
@@ -163,7 +182,7 @@ def _changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...
 
 
 def _spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple[Space, int]]:
-    """The database of each member with its free space."""
+    """Yield each responding member's database size and quota, with the bytes that defragmenting would free."""
     for host in observed.values():
         if host.local is not None and host.local.status is not None and host.process is not None:
             quota = int(host.process.environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0)
@@ -178,10 +197,13 @@ def cluster_status(
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance] | None = None,
 ) -> ClusterStatus:
-    """The status of the hosts with one ``etcd_cluster_name``, which may be in several clusters.
+    """Build the status of the hosts that share one ``etcd_cluster_name``.
 
-    ``absent`` has the reason for each host without an observation; ``names`` are the members' names by host.
-    ``performance`` is that of the hosts on which it was measured.
+    If the hosts turn out to be in several clusters, the result has a status for each cluster in ``parts``.
+
+    :param absent: the reason for each host that was not observed.
+    :param names: the member name of each host.
+    :param performance: the measurements, for the hosts that were measured.
     """
     measured = performance or {}
     whole = _status_of(name, observed, absent, names, measured)
@@ -219,7 +241,10 @@ def cluster_status(
 
 
 def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
-    """The clusters that run, or that there is data of if none does: their IDs and hosts."""
+    """Return the ID and the hosts of each cluster that has a running server.
+
+    If no server runs, return every cluster of which the hosts have data.
+    """
     clusters: dict[tuple[str, str], set[str]] = {}
     labels = label_clusters(observed)
     for host, each in observed.items():
@@ -232,14 +257,17 @@ def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[
 
 
 def _runs(observed: ObservedHost) -> bool:
+    """Return whether a host has an etcd process or an observed endpoint."""
     return observed.process is not None or observed.local is not None
 
 
 def _placed(
     found: t.Sequence[tuple[str, set[str]]], observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]
 ) -> list[tuple[str, set[str]]]:
-    """The clusters with all hosts. Those that do not show their cluster are in the only one that lists their names, or
-    else in none.
+    """Return the clusters in ``found`` with all remaining hosts assigned.
+
+    A remaining host joins a cluster if only that cluster lists its member name. Any other hosts form a last entry with
+    an empty cluster ID.
     """
     listed = [{member.name for member in listed_members(observed[host] for host in hosts)} for _id, hosts in found]
     placed = [(cluster, set(hosts)) for cluster, hosts in found]
@@ -259,7 +287,10 @@ def _status_of(
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance],
 ) -> ClusterStatus:
-    """The status of one cluster: rows for all hosts in the inventory's order, then for listed members without one."""
+    """Build the status of a single cluster.
+
+    The rows are the observed hosts, then the absent hosts, then the listed members that have no host.
+    """
     answers = [host.local for host in observed.values() if host.local is not None]
     listed = listed_members(observed.values(), with_quorum=True)
     members = listed or listed_members(observed.values())
@@ -276,7 +307,8 @@ def _status_of(
         if host in observed:
             row = _row(host, names[host], observed[host], member, view, cluster)
             applied = performance[host].after.series.get(APPLIED) if host in performance else None
-            if row.lag is None and applied:  # with users, learners only tell by their metrics
+            # With authentication on, a learner's applied index is only available from its metrics.
+            if row.lag is None and applied:
                 row = dataclasses.replace(row, lag=max((view.leader_index or 0) - int(applied), 0))
             data = observed[host].data
             if rejects_leader(data.stuck_term, answers):
@@ -330,6 +362,7 @@ def _status_of(
 
 
 def _member_of(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
+    """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``."""
     identity = observed.data.member_id if observed is not None else ""
     if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
         identity = observed.local.status.member_id
@@ -339,6 +372,7 @@ def _member_of(observed: ObservedHost | None, name: str, members: t.Sequence[Mem
 
 
 def _unobserved(member: Member | None, name: str, host: str, problem: str) -> Row:
+    """Build the row for a host or a listed member that was not observed, with ``problem`` as the reason."""
     if member is None:
         return Row(name, host, "unobserved", healthy=False, problem=problem)
     role = "learner (unobserved)" if member.is_learner else "unobserved"
@@ -346,7 +380,10 @@ def _unobserved(member: Member | None, name: str, host: str, problem: str) -> Ro
 
 
 def _hidden(observed: ObservedHost) -> str:
-    """Why it is unknown whether a server is running; empty if the host could be observed."""
+    """Return why the state of a host's server cannot be observed, such as missing root privileges.
+
+    Return an empty string if its endpoint was observed, or if the server is known not to run.
+    """
     service, process = observed.service, observed.process
     if observed.local is not None:
         return ""
@@ -365,13 +402,15 @@ def _hidden(observed: ObservedHost) -> str:
 
 
 def _may_serve(observed: ObservedHost) -> bool:
-    """Whether the server may be healthy, as far as the observation shows."""
+    """Return whether the observation leaves it possible that the server is healthy."""
     return observed.local.may_be_healthy if observed.local is not None else bool(_hidden(observed))
 
 
 def _quorum_unlisted(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
-    """The quorum if no member lists the others: ``None`` if those that may be healthy could be a quorum, otherwise
-    ``False``.
+    """Return the quorum status for the case that no member returned a linearizable member list.
+
+    That is ``None`` (unknown) if a voter is healthy, or if the hosts that may be healthy could form a quorum. Otherwise
+    it is ``False``.
     """
     voters = [host for host in observed.values() if _votes(host)]
     if any(host.local is not None and host.local.healthy for host in voters):
@@ -381,13 +420,17 @@ def _quorum_unlisted(observed: t.Mapping[str, ObservedHost], absent: t.Collectio
 
 
 def _votes(observed: ObservedHost) -> bool:
-    """Whether the host's member is a voter, as far as it shows."""
+    """Return whether a host's member is a voter. Without a status, any host with a process or data counts as such."""
     if observed.local is not None and observed.local.status is not None:
         return not observed.local.status.is_learner
     return observed.process is not None or observed.data.initialised
 
 
 def _row(host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str) -> Row:
+    """Build the status row of an observed host, including an explanation of any problem.
+
+    :param cluster: the ID of the cluster, to recognize a host that has another cluster's data.
+    """
     local = observed.local
     status = local.status if local is not None else None
     is_other = bool(cluster) and cluster_id_of(observed) not in ("", cluster)
@@ -441,7 +484,7 @@ def _why_down(observed: ObservedHost) -> str:
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
-    """The role if no server reports one."""
+    """Return the role of a host whose server reports no status: learner, unknown, down, proxy or none."""
     if observed.local is not None or _hidden(observed):
         return "learner" if member is not None and member.is_learner else "unknown"
     if member is not None or observed.data.initialised:

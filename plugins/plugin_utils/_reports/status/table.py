@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The status of clusters as text for a terminal. Pure."""
+"""Format the status of a cluster as text for a terminal. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -24,7 +24,12 @@ _FULL = 80  # percent of the quota
 
 
 def table(status: ClusterStatus, now: float = 0.0) -> str:
-    """The status as text for a terminal. Times are UTC. Names certificates that expire soon after ``now`` (epoch)."""
+    """Format a cluster's status as a title, a table of members, and notes. Split clusters get a table each.
+
+    Times in the table are in UTC.
+
+    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
+    """
     if not status.parts:
         return _text_below(_title(status), status, now)
     unplaced = f"cluster {status.name}: in none of these, or not known in which"
@@ -33,6 +38,7 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
 
 
 def _text_below(title: str, status: ClusterStatus, now: float) -> str:
+    """Format one cluster: the title, alarms and findings, the table of members, and notes on problems and backups."""
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
     if any(row.valid_until for row in status.rows):
@@ -57,7 +63,7 @@ def _text_below(title: str, status: ClusterStatus, now: float) -> str:
 
 
 def _parts_text(status: ClusterStatus) -> str:
-    """Which host is in which cluster."""
+    """Format the warning that the hosts are in several clusters, with the hosts of each cluster and what to do."""
     hosts = [
         (part.id, ", ".join(row.host for row in part.rows if row.host and row.role not in ("none", "proxy")))
         for part in status.parts
@@ -72,11 +78,12 @@ def _parts_text(status: ClusterStatus) -> str:
 
 
 def _title(status: ClusterStatus) -> str:
-    elsewhere = status.unidentified if status.id else ()  # perhaps
+    """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members."""
+    elsewhere = status.unidentified if status.id else ()  # these hosts may be in another cluster
     waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
     voting = [row for row in status.rows if row not in waiting]
     serving = sum(row.healthy and row.host not in elsewhere for row in voting)
-    # Without a list, each host may have a member.
+    # Without a member list, assume that every host except for proxies has a member.
     members = sum(bool(row.id) if status.quorum else row.role != "proxy" for row in voting)
     # Members that do not answer may be healthy, too.
     is_sure = not elsewhere and not any(row.role == "unknown" and not row.healthy for row in status.rows)
@@ -99,7 +106,10 @@ def _title(status: ClusterStatus) -> str:
 
 
 def _standing_by(rows: t.Sequence[Row]) -> str:
-    """How ready the other data center is. Without a leader, learners run and do not answer."""
+    """Summarize the standby members: how many are healthy, and how far they are behind the leader.
+
+    Learners that run but do not respond have no leader, and are reported as cut off.
+    """
     healthy = [row for row in rows if row.healthy]
     lags = [row.lag for row in healthy if row.lag is not None]
     is_cut_off = not healthy and any(row.role == "learner" for row in rows)
@@ -111,11 +121,13 @@ def _standing_by(rows: t.Sequence[Row]) -> str:
 
 
 def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
+    """Format the most recent changes as the lines of a table, or return an empty list if there are no changes."""
     rows = [(_moment(change.time), ", ".join(change.hosts), change.text) for change in changes]
     return aligned([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
 
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
+    """Yield the lines about backups: failures, the newest snapshot, the repository and the restorable periods."""
     if status.backup_failed:
         where = ", ".join(status.backup_failed)
         units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
@@ -149,11 +161,12 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
 
 
 def _never_stored(status: ClusterStatus) -> str:
+    """Return "never", with a hint at ``etcd_backup_restic`` unless a repository is set but failing."""
     return "never" if status.not_stored else "never (see etcd_backup_restic)"
 
 
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:
-    """The space of the fullest member, if it deserves attention."""
+    """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting."""
     space = status.fullest
     is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
     if space is not None and (space.percent >= _FULL or is_loose):
@@ -162,6 +175,7 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
 
 
 def _why_unknown(rows: t.Sequence[Row]) -> str:
+    """Explain why it is unknown whether the cluster has a quorum."""
     reasons = []
     if any(row.denied and row.version for row in rows):
         reasons.append("the cluster requires authentication")
@@ -174,6 +188,7 @@ def _why_unknown(rows: t.Sequence[Row]) -> str:
 
 
 def _cells(row: Row) -> tuple[str, ...]:
+    """Return the table cells of a member's row, with ``-`` for missing values."""
     since = _moment(row.since) if row.since is not None else "-"
     return (
         row.name,
@@ -191,4 +206,5 @@ def _cells(row: Row) -> tuple[str, ...]:
 
 
 def _moment(since: float) -> str:
+    """Format seconds since the epoch as a UTC time, such as ``2026-12-21 14:05:00Z``."""
     return dt.datetime.fromtimestamp(since, tz=dt.timezone.utc).strftime("%Y-%m-%d %H:%M:%SZ")

@@ -121,8 +121,8 @@ def _refuse_unfit(server: ObservedServer, refusals: Refusals) -> None:
         example = max(filter(None, names))
         refusals.add("several-servers/clusters", host, count=len(names), servers=servers, example=example)
     elif len(server.services) > 1:
-        reason = f"it runs {len(server.services)} servers, and none by a systemd unit of its own"
-        _refuse(host, reason, "Run each by a unit of its own first.", refusals)
+        reason = f"it runs {len(server.services)} servers, and none has its own systemd unit"
+        _refuse(host, reason, "Run each server in its own systemd unit first.", refusals)
     elif server.services:
         refusals.add("server-without-unit", host)
     elif service.state in ("activating", "failed") and not observed.data.initialised:
@@ -151,12 +151,15 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
     if _is_learner(local) and not is_standby:
         _refuse_learner(host, observed.data.member_id, observed, refusals)
     elif _has_only_sockets(settings):
-        reason = "it only listens on unix sockets, where nothing checks a server"
+        reason = "it only listens on Unix sockets, where the collection cannot check its health"
         remedy = "Add http://127.0.0.1:2379 to its listen-client-urls, which all users of the host can reach."
         _refuse(host, reason, remedy, refusals)
     elif settings.get("ETCD_ALLOWED_CN"):
-        reason = "its file admits clients by their names (allowed-cn), which no flag or variable does"
-        remedy = "Take allowed-cn out of client-transport-security, and restart it. Etcd's users limit clients, too."
+        reason = "its configuration file restricts clients by name (allowed-cn), which no flag or variable can do"
+        remedy = (
+            "Remove allowed-cn from client-transport-security, and restart the server. "
+            "You can restrict clients with etcd's authentication instead."
+        )
         _refuse(host, reason, remedy, refusals)
     elif local is None or not local.healthy or not (local.members or is_standby):
         _refuse_without_answer(host, local, refusals)
@@ -165,7 +168,7 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
         refusals.add("version-unsupported", host, version=version, lines=", ".join(LINES))
     elif not observed.data.initialised:
         why = "only its unit has that directory (PrivateTmp)" if observed.data.held else "it was deleted"
-        reason = f"its data ends with the server, since {observed.data.path} is not there: {why}"
+        reason = f"its data is lost when the server stops, because {observed.data.path} is not there: {why}"
         remedy = (
             "Save the keys (etcdctl snapshot save FILE), stop it, and run quorum.etcd.restore -e etcd_restore=FILE."
         )
@@ -178,10 +181,10 @@ def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) ->
         _refuse(host, reason, remedy, refusals)
     elif any(map(str.isdigit, owners)):
         user = f"etcd-{owners[0]}" if observed.user else "etcd"
-        reason = f"its data belongs to the user {owners[0]}, whom the host does not have"
+        reason = f"its data belongs to the user {owners[0]}, who does not exist on the host"
         _refuse(host, reason, f"Create it: useradd --system --uid {owners[0]} {user}.", refusals)
     elif re.search(r"[=,\s]", name):
-        remedy = "Restart it with another one (ETCD_NAME or --name), which etcd takes over."
+        remedy = "Restart it with another name (ETCD_NAME or --name). etcd then updates the member list."
         _refuse(host, f"its name has a comma, an equals sign or a space ({name})", remedy, refusals)
     elif overrides:
         remedy = (

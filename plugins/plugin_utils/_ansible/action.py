@@ -65,8 +65,8 @@ class Action(ActionBase):
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
                 "The host's Python is older than 3.8.",
-                remedy="Install a newer one, such as the package python3.11, and set ansible_python_interpreter to its "
-                "path, such as /usr/bin/python3.11.",
+                remedy="Install a newer Python, such as the package python3.11, and set ansible_python_interpreter to "
+                "its path, such as /usr/bin/python3.11.",
             )
         return result
 

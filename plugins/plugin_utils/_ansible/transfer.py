@@ -101,7 +101,7 @@ class TransferringAction(_PlacingAction):
                 if self._free(remote_directory) < space_for(size):
                     return {"failed": True, "msg": str(no_space(path, remote_directory))}
                 with _telling(
-                    functools.partial(_read_until, path), f"{path} is copied, {{}} of {size_text(size)} so far"
+                    functools.partial(_read_until, path), f"copying {path}: {{}} of {size_text(size)} so far"
                 ):
                     all_options[option] = self._remote.upload(path, remote_directory)
             self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
@@ -143,7 +143,7 @@ class TransferringAction(_PlacingAction):
         try:
             for name in missing:
                 partial, target = os.path.join(private, name), os.path.join(directory, name)
-                with _telling(functools.partial(os.path.getsize, partial), f"{target} is copied, {{}} so far"):
+                with _telling(functools.partial(os.path.getsize, partial), f"copying {target}: {{}} so far"):
                     self._remote.download(os.path.join(remote_directory, name), partial)
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)

@@ -155,7 +155,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     if listed_there or len(found) == 1:
         return (listed_there or found)[0]
     listed = "; ".join(f"{directory} is for {owner}" for directory, owner in owners.items())
-    remedy = "Run with the inventory of the one you mean, too (-i)."
+    remedy = "Add the inventory of the cluster that you mean (-i)."
     raise InvalidInput(f"{path} can mean several clusters: {listed}.", remedy=remedy)
 
 
@@ -208,7 +208,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     with contextlib.suppress(OSError), _changing(path) as directory:
         present = owner_of(directory)
         if compare_with_owner(cluster, read_directory(path)).verdict is Verdict.FOREIGN:
-            raise Refused(f"{path} is now that of another cluster: {present}.", remedy="Run again.")
+            raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
         write_whole(os.path.join(directory, OWNER), text_of(_updated(cluster, present)), 0o644)
 
 
@@ -298,11 +298,10 @@ def _undecided(cluster: NamedCluster, directory: str, owner: NamedCluster | None
     refusal = {
         "code": "variable-invalid",
         "subject": "etcd_tls_dir",
-        "reason": f"{directory} has the certificate authorities of {whose}. It is not certain whether that is this "
-        f"one, with {cluster}",
-        "remedy": "If it is, keep them, and applications go on with their certificates: -e etcd_tls_dir="
+        "reason": f"{directory} has the CAs of {whose}. It is not certain whether that is this cluster, with {cluster}",
+        "remedy": "If it is, keep these CAs, so that applications keep their certificates: -e etcd_tls_dir="
         f"{shlex.quote(directory)}\n"
-        f"If it is another cluster, make new ones for this one: -e etcd_tls_dir={shlex.quote(free)}",
+        f"If it is another cluster, create new CAs for this cluster: -e etcd_tls_dir={shlex.quote(free)}",
     }
     message = f"{refusal_headline(cluster.cluster, again=False)}: {refusal['reason']}."
     return InvalidInput(message, remedy=f"\n{refusal['remedy']}", refusals=[refusal])

@@ -1,7 +1,7 @@
 ---
-# What is wrong with variables, settings and files on the controller, and what to do about it. Values in braces come
-# from the checks. A variable with several errors has a name for each case; what applies to several variables has a word
-# of its own.
+# The messages for errors in variables, settings and files on the controller: each has a problem and a remedy. The
+# checks fill in the values in braces. An entry is named after its variable, and has a case for each kind of error if
+# there are several. An error that applies to several variables has a descriptive name instead.
 
 account:
   problem: "{name!r} is not a valid account name."
@@ -9,37 +9,37 @@ account:
     Use up to 31 letters from a to z, digits, dots and dashes, and begin with a letter. Numeric IDs are not supported.
 
 alerts:
-  problem: alerts is not what Alertmanager sends.
+  problem: alerts does not have the format that Alertmanager sends.
   remedy: "Use {{{{ event.payload.alerts | tojson | urlencode }}}}."
 
 authority:
   early:
-    problem: "The authority in {path} is valid only from {begin:%Y-%m-%d %H:%M} UTC on."
+    problem: The CA in {path} is not valid until {begin:%Y-%m-%d %H:%M} UTC.
     remedy: Correct the controller's clock if it is wrong.
   expired:
-    problem: "The authority in {path} expired on {end:%Y-%m-%d}."
+    problem: The CA in {path} expired on {end:%Y-%m-%d}.
     remedy: >-
       Renew its certificate with the same key and name, as `openssl x509 -signkey` does. Or run once with -e
-      etcd_tls_new_authority=true on a machine that keeps etcd_tls_dir. If there is a previous-ca.crt in it, move the
-      directory aside first.
+      etcd_tls_new_authority=true on a machine where etcd_tls_dir is persistent. If that directory contains a
+      previous-ca.crt, move the directory aside first.
   names:
-    problem: "The authority {name} may not sign certificates for {rejected} (name constraints)."
-    remedy: Use an authority that may.
+    problem: The CA {name} may not sign certificates for {rejected} (name constraints).
+    remedy: Use a CA that may sign these names.
   no-certificate:
     problem: "{path} cannot be used: {error}."
     remedy: Put a certificate there, in PEM or DER format.
   none:
-    problem: "{path} is not the certificate of an authority."
-    remedy: Put the authority's own certificate there.
+    problem: "{path} is not a CA certificate."
+    remedy: Put the CA's own certificate there.
   other-key:
-    problem: "The private key beside {path} belongs to another certificate."
-    remedy: Restore the key. If the file has several certificates, put the one of the key first.
+    problem: The private key next to {path} belongs to another certificate.
+    remedy: Restore the key. If the file has several certificates, put the certificate that matches the key first.
   rejected:
-    problem: "Members would reject certificates of the authority in {path}: {problem}."
-    remedy: "Use another authority, or keep certificates of your own: then leave etcd_tls out."
+    problem: "Members would reject certificates from the CA in {path}: {problem}."
+    remedy: Use another CA. To provide your own certificates instead, leave etcd_tls unset.
   unreadable-key:
     problem: "The private key of {path} cannot be read: {error}."
-    remedy: It must be in PEM format without a password of its own; Ansible Vault may encrypt the file.
+    remedy: The key must be in PEM format without a passphrase. The file may be encrypted with Ansible Vault.
 
 auto-compaction-retention:
   problem: "{retention!r} is a duration, but the mode revision needs a number of revisions."
@@ -78,7 +78,7 @@ directory:
     problem: "{path} is in {hidden}, which is not visible to the unit (ProtectHome, PrivateTmp)."
     remedy: Use a directory elsewhere, such as one in /var/lib.
   relative:
-    problem: "{path!r} is not a normalised absolute path."
+    problem: "{path!r} is not a normalized absolute path."
     remedy: Begin it with /, and do not use //, /./ or /../ in it.
   root:
     problem: "{path!r} is the root directory."
@@ -87,10 +87,10 @@ directory:
 election-timeout:
   beats:
     problem: "{election} ms is less than five heartbeat intervals of {heartbeat} ms."
-    remedy: Set it to {timeout}, and heartbeat-interval to a tenth of that at most.
+    remedy: Set it to {timeout}, and heartbeat-interval to at most a tenth of that.
   long:
     problem: "{election} ms exceeds etcd's maximum."
-    remedy: Set it to {longest_election} or less, and heartbeat-interval to a tenth of that at most.
+    remedy: Set it to {longest_election} or less, and heartbeat-interval to at most a tenth of that.
 
 enable-log-rotation:
   problem: needs exactly one file in log-outputs.
@@ -113,7 +113,7 @@ etcd_backup_every:
     problem: another tool has written {units}.
     remedy: Disable its timer and remove these files, or rename them. Or unset etcd_backup_every.
   procfile:
-    problem: a Procfile has no timers.
+    problem: scheduled backups need a systemd timer, which the deployment procfile does not have.
     remedy: Remove it, and run quorum.etcd.backup regularly, for example from cron.
 
 etcd_cluster_name:
@@ -121,7 +121,7 @@ etcd_cluster_name:
     problem: "{listed} are one cluster."
     remedy: >-
       Use one name for all of its members. To move a host to another cluster, first remove its member with
-      etcd_remove_members, while it still has the name of the present one.
+      etcd_remove_members, while the host still has its current etcd_cluster_name.
   unknown:
     problem: >-
       the etcd_cluster_name of {host} is unknown: the host was not observed, and the variable cannot be
@@ -157,33 +157,33 @@ etcd_datacenter:
     problem: "with two data centers, members cannot find each other by {bootstrap}."
     remedy: "Use etcd_bootstrap: static."
   many:
-    problem: "{names} are more than two."
-    remedy: With three or more, let members in all of them vote, and leave etcd_datacenter out.
+    problem: at most two data centers are supported, but the hosts are in {names}.
+    remedy: With three or more data centers, let the members in all of them vote, and leave etcd_datacenter unset.
   unset:
     problem: "is not set for {hosts}."
     remedy: Set it for all members of the cluster, or for none.
   version:
-    problem: "members that stand by need etcd 3.6 or newer, as earlier releases allow a single learner ({versions})."
+    problem: standby members need etcd 3.6 or newer, because earlier releases allow only one learner ({versions}).
     remedy: Upgrade first, then set etcd_datacenter.
 
 etcd_deployment:
   proxy:
-    problem: procfile does not support proxies, and this host is beyond etcd_discovery_size.
+    problem: this host runs a proxy because it is beyond etcd_discovery_size, but procfile does not support proxies.
     remedy: Use systemd, or remove the host from the inventory.
 
 etcd_discovery_endpoints:
-  problem: has {number} URLs.
+  problem: has {number} URLs, but the protocol public takes only one.
   remedy: Set the one URL of the public service.
 
 etcd_discovery_protocol:
   invalid:
     problem: "{protocol!r} is not a valid protocol."
-    remedy: Leave it out, or use v3 from etcd 3.6 on, and v2 or public before 3.7.
+    remedy: Leave it unset, or use v3 with etcd 3.6 or newer, and v2 or public before 3.7.
   too-new:
     problem: v3 needs etcd 3.6, but {version} is desired.
     remedy: Use v2.
   too-old:
-    problem: "{version} ignores the v2 protocol and would start as a cluster of one."
+    problem: "{version} ignores the v2 protocol and would start as a single-member cluster."
     remedy: Use v3.
 
 etcd_discovery_size:
@@ -207,7 +207,7 @@ etcd_dns_service_name:
   remedy: Use letters and digits.
 
 etcd_failover_to:
-  problem: "{value!r} is no data center with a host of this cluster that can be reached."
+  problem: "{value!r} is not a data center with a reachable host of this cluster."
   remedy: Use {names}.
 
 etcd_hosts:
@@ -217,13 +217,13 @@ etcd_hosts:
   failed:
     problem: "{headline}, since {failed} failed before the plan was made."
     remedy: >-
-      Check the error of the failed task, fix the cause and run again. To go on without a machine that is down, set
-      gather_facts: false in the play, and let no task come before the role.
+      Check the error of the failed task, fix the cause and run again. To continue without a machine that is down, set
+      gather_facts: false in the play, and do not run any task before the role.
   incomplete:
     problem: "{host} is not in etcd_hosts, so its cluster cannot be planned."
     remedy: Set etcd_hosts to all hosts of the cluster. The playbook uses the group etcd.
   unknown:
-    problem: "etcd_hosts has {hosts}, which the inventory does not have. Nothing was changed."
+    problem: "etcd_hosts has names that are not in the inventory: {hosts}. Nothing was changed."
     remedy: Correct the name, or add the host to the inventory.
 
 etcd_image:
@@ -233,10 +233,12 @@ etcd_image:
 
 etcd_install:
   no-package:
-    problem: only Debian and Ubuntu have a package of etcd that can be used.
+    problem: only Debian and Ubuntu have a usable etcd package.
     remedy: Set it to release, or install etcd and set it to existing.
   proxy:
-    problem: the package would start a server next to the proxy, and this host is beyond etcd_discovery_size.
+    problem: >-
+      this host runs a proxy because it is beyond etcd_discovery_size, but the package would start a server next to the
+      proxy.
     remedy: Set it to release or existing for this host.
 
 etcd_listen_address:
@@ -259,18 +261,18 @@ etcd_reboot:
 etcd_restore:
   clusters:
     problem: "etcd_restore: the hosts have data of several clusters: {listed}."
-    remedy: "Add the ID of the one to restore: -e etcd_restore=survivors@ID."
+    remedy: "Add the ID of the cluster to restore: -e etcd_restore=survivors@ID."
   copies:
     problem: "etcd_restore: {path} cannot be read: {error}. It may have the latest snapshot."
     remedy: Make it readable, or set etcd_restore to a time or a snapshot.
   day:
-    problem: "etcd_restore: {day} has no time of day. ansible-playbook takes a space for the end of a value."
+    problem: "etcd_restore: {day} has no time of day. ansible-playbook treats a space as the end of a value."
     remedy: "Write the time after a T: -e etcd_restore={day}T14:05"
   empty:
     problem: etcd_restore is empty, so it is unknown what to restore.
     remedy: >-
-      Run with -e etcd_restore=latest, or with the path of a snapshot on this machine. If the quorum is
-      lost for good, use -e etcd_restore=survivors.
+      Run with -e etcd_restore=latest, or with the path of a snapshot on this machine. If the quorum is permanently
+      lost, use -e etcd_restore=survivors.
   moment:
     problem: "etcd_restore: {moment} cannot be restored from the hosts. {kept}"
     remedy: "A restic repository may have it: add restic@ before the time."
@@ -283,52 +285,55 @@ etcd_restore:
 
 etcd_service:
   other-tool:
-    problem: another tool has set up {service}-proxy.service, and this host is beyond etcd_discovery_size.
+    problem: >-
+      this host runs a proxy because it is beyond etcd_discovery_size, but another tool has set up
+      {service}-proxy.service.
     remedy: Disable and remove that unit, or set etcd_service to another name for this host.
   shared:
     problem: "{pair} and share the service {service}."
-    remedy: Use a different one for each.
+    remedy: Use a different service name for each host.
 
 etcd_shutdown_wait:
-  problem: needs a login on the hosts, which only scheduled backups have.
-  remedy: Set etcd_backup_every, or leave it out.
+  problem: needs etcd credentials on the hosts, which are only stored there for scheduled backups.
+  remedy: Set etcd_backup_every, or unset etcd_shutdown_wait.
 
 etcd_switchover_to:
   alone:
-    problem: the hosts of this cluster that were observed are not in two data centers.
-    remedy: Set etcd_datacenter for all of them, run quorum.etcd.site, and run this without a limit.
+    problem: the observed hosts of this cluster are not in two data centers.
+    remedy: Set etcd_datacenter for all hosts, run quorum.etcd.site, and run this playbook again without --limit.
   unknown:
-    problem: "{value!r} is no data center of this cluster."
+    problem: "{value!r} is not a data center of this cluster."
     remedy: Use {names}.
 
 etcd_tls:
-  problem: sets {settings}, which etcd_settings set, too.
-  remedy: Take them out, or leave etcd_tls out to keep certificates of your own.
+  problem: sets {settings}, which etcd_settings also sets.
+  remedy: Remove them from etcd_settings, or leave etcd_tls unset to keep your own certificates.
 
 etcd_tls_authorities:
-  problem: The certificate authorities come from etcd_tls_authorities, and would have to change.
-  remedy: Run once from a machine that keeps etcd_tls_dir, then update the variable.
+  problem: The CAs have to change, but they come from etcd_tls_authorities, which a run cannot update.
+  remedy: Run once from a machine where etcd_tls_dir is persistent, then update the variable.
 
 etcd_tls_dir:
   encrypted:
     problem: "{file} is encrypted, and cannot be decrypted."
     remedy: Run with the vault password that it was encrypted with (--vault-id, --ask-vault-pass).
   lost:
-    problem: "New certificate authorities in {path} would be lost with this job's files."
+    problem: New CAs in {path} would be lost when this job's files are deleted.
     remedy: >-
       Set etcd_tls_dir to a directory below one of AWX's "Paths to expose to isolated jobs". Or run once from a machine
-      that keeps it, and give the job the files' texts in etcd_tls_authorities.
+      where etcd_tls_dir is persistent, and give the job the contents of the files in etcd_tls_authorities.
   missing:
     problem: "{file} is missing."
     remedy: Name the cluster's etcd_tls_dir. The playbook quorum.etcd.site creates it with the cluster.
   read-only:
     problem: "{path} cannot be written: {error}."
-    remedy: Set etcd_tls_dir to a directory that this user keeps.
+    remedy: Set etcd_tls_dir to a persistent directory that this user can write.
   unsigned:
     problem: "{file} is missing, and certificates cannot be signed without it."
     remedy: >-
       Copy it from where the cluster was first set up. If it is lost, run once with -e etcd_tls_new_authority=true on a
-      machine that keeps etcd_tls_dir. If there is a previous-ca.crt in it, move the directory aside first.
+      machine where etcd_tls_dir is persistent. If that directory contains a previous-ca.crt, move the directory aside
+      first.
 
 etcd_connect:
   relative:
@@ -338,12 +343,12 @@ etcd_connect:
     problem: is empty, but {other} is set.
     remedy: Set both variables, or neither.
   managed:
-    problem: is only for certificates of your own, and the members get certificates of the collection.
-    remedy: Delete it. To use certificates of your own, leave etcd_tls out and name them in etcd_settings.
+    problem: only applies to your own certificates, but the members get their certificates from the collection.
+    remedy: Delete it. To use your own certificates, leave etcd_tls unset and name the files in etcd_settings.
 
 etcd_tls_names:
   problem: "{name!r} is neither a host name nor an IP address."
-  remedy: Write it without scheme, port and path, and an international name as DNS has it (xn--…).
+  remedy: Write it without scheme, port and path. Write an internationalized name in Punycode (xn--…).
 
 etcd_upgrade_through:
   problem: "{through!r} is not a release of {lines}."
@@ -357,7 +362,7 @@ etcd_version:
     problem: "{given!r} is not a valid version."
     remedy: Use {version}.
   no-tls:
-    problem: "{version} cannot form a cluster without TLS by DNS: it fails if there are no SRV records for TLS."
+    problem: "{version} cannot bootstrap by DNS without TLS: it fails if there are no SRV records for TLS."
     remedy: "Use a release of 3.5 or newer, or etcd_bootstrap: static."
   unsupported:
     problem: "{version} is not supported."
@@ -373,7 +378,7 @@ host-whitelist:
 
 listen-client-http-urls:
   problem: moves /health away from the client URLs, where the other members check it before a restart.
-  remedy: Remove it. It is only supported for clusters of one member.
+  remedy: Remove it. It is only supported for single-member clusters.
 
 listeners:
   loopback:
@@ -392,8 +397,8 @@ obstacle:
   remedy: "{create}Give the group of {user} access, or set etcd_user to the owner if that also owns the data."
 
 one-place:
-  problem: "{place} cannot be {versions} at the same time, and the upgrade needs each."
-  remedy: Use etcd_version in it.
+  problem: the upgrade needs the versions {versions}, but all of them would come from {place}.
+  remedy: Use etcd_version in the value, so that it differs for each version.
 
 pair:
   problem: has no effect without {missing}.
@@ -421,15 +426,15 @@ service-name:
 
 shared:
   problem: "{hosts} share {what} {value}."
-  remedy: Use a different one for each.
+  remedy: Use a different value for each host.
 
 shared-address:
   problem: "{hosts} share {what} {value}, as machines behind a NAT do."
-  remedy: "Set it for each to an address at which the others reach it: {others}."
+  remedy: "Set it for each host to an address at which the other hosts can reach it: {others}."
 
 shared-directory:
-  problem: "{pair}, and one's {kind} is inside the other's ({path}, {other})."
-  remedy: Use separate directories, neither of them in the other.
+  problem: "{pair}, and the {kind} of one host is inside the other's ({path}, {other})."
+  remedy: Use separate directories that are not nested.
 
 shared-ports:
   problem: "{pair} and both listen on port {ports}."
@@ -460,7 +465,7 @@ tls-min-version:
   remedy: Swap them.
 
 upgrade:
-  problem: "The snapshot before the upgrade to {version} is not proven: {problem}."
+  problem: "The snapshot before the upgrade to {version} could not be verified: {problem}."
   remedy: >-
-    Remove the cause, such as a full disk, and run again. An upgrade by one minor version needs no snapshot:
-    set etcd_version to each in turn.
+    Remove the cause, such as a full disk, and run again. An upgrade by one minor version needs no snapshot, so you can
+    also set etcd_version to each minor version in turn.

@@ -61,7 +61,7 @@ def to_text(value: t.Any) -> str:
     if is_off(value):
         return ""
     if isinstance(value, (dict, list, tuple)):
-        raise ValueError("not a text")
+        raise ValueError("not a string")
     return str(value)
 
 
@@ -198,7 +198,7 @@ class _Reader(t.NamedTuple):
 
 
 _READERS: dict[object, _Reader] = {
-    str: _Reader(_text, "a text"),
+    str: _Reader(_text, "a string"),
     int: _Reader(_number, "a number"),
     bool: _Reader(_boolean, "true or false"),
     tuple[str, ...]: _Reader(_names, "a list"),

@@ -47,7 +47,7 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
             labels["datacenter"] = str(variables["etcd_datacenter"])
             if port == int(str(variables.get("etcd_client_port") or 2379)):
                 raise InvalidInput(
-                    f"{host}: while its data center stands by, no metrics can be reached at the port for clients.",
+                    f"{host}: while its data center is the standby, Prometheus cannot reach the client port.",
                     remedy="Set listen-metrics-urls in etcd_settings, for example to http://0.0.0.0:2381.",
                 )
         groups.append({"targets": [f"{bracketed(address)}:{port}"], "labels": labels})

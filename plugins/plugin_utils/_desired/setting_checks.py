@@ -88,7 +88,7 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
         return None
     if described.until and minor_version(described.until) < (version.major, version.minor):
         gone = minor_version(described.until)
-        remedy = f"Use {successor_of(name)}." if described.replaced_by else "Take it out."
+        remedy = f"Use {successor_of(name)}." if described.replaced_by else "Remove it."
         return ValidationError(
             name, f"was removed in {gone[0]}.{gone[1] + 1}." + (f" {described.note}" if described.note else ""), remedy
         )
@@ -97,7 +97,7 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
     return ValidationError(
         name,
         f"needs etcd {needed} or newer, but {version} is desired.",
-        f"Use {previous[0]}." if previous else "Take it out.",
+        f"Use {previous[0]}." if previous else "Remove it.",
     )
 
 
@@ -113,7 +113,7 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
         plain, table.SETTINGS, n=1
     )
     return ValidationError(
-        name, f"is not a setting of etcd {version}.", f"Did you mean {near[0]}?" if near else "Take it out."
+        name, f"is not a setting of etcd {version}.", f"Did you mean {near[0]}?" if near else "Remove it."
     )
 
 
@@ -126,7 +126,7 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
         if text == "":
             problem = "is empty, which etcd treats as not set.", "Use null to remove a setting."
         elif unprintable(text):
-            problem = "has control characters in it.", "Take them out."
+            problem = "contains control characters.", "Remove them."
         elif too_large(environment_variable(name), text):
             problem = "is too long for an environment variable (128 KiB).", "Shorten it."
         else:
@@ -144,10 +144,10 @@ def _check_type(kind: str, value: object) -> _Problem:
     if isinstance(value, (list, tuple)):
         return _check_list(kind, value)
     if isinstance(value, bool) and kind != "bool":
-        return f"is {str(value).lower()}, but this setting is not a boolean.", "Quote it if it is meant as text."
+        return f"is {str(value).lower()}, but this setting is not a boolean.", "Quote it if it is meant as a string."
     if isinstance(value, (bool, int, float, str)):
         return None
-    return f"has the unsupported type {type(value).__name__}.", "Use text, a number or a list."
+    return f"has the unsupported type {type(value).__name__}.", "Use a string, a number or a list."
 
 
 def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
@@ -165,7 +165,7 @@ def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
         return "is a list.", "Use a single value."
     for item in value:
         if not isinstance(item, (str, int)) or isinstance(item, bool) or not str(item).strip() or "," in str(item):
-            return f"has the invalid item {item!r}.", "Each item must be text without commas."
+            return f"has the invalid item {item!r}.", "Each item must be a string without commas."
     return None
 
 
@@ -188,7 +188,7 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
         return f"{text!r} is not a whole number.", "Write digits only."
     if is_unsigned and int(text) < 0:
-        return f"{text} is below zero.", "Write a number from 0 on."
+        return f"{text} is below zero.", "Use 0 or a positive number."
     largest = _LARGEST.get(name, (2 if is_unsigned else 1) * _INT64 - 1)
     if not -_INT64 <= int(text) <= largest:
         return f"{text} is too large.", f"The largest number is {largest}."
@@ -218,7 +218,7 @@ def _check_choice(name: str, text: str, version: Version) -> _Problem:
     if text in choices:
         since, until = choices[text]
         problem += f" in etcd {version}" + (
-            f" (it was until {until})" if until else f" (needs {first_release(since, version)})"
+            f" (last supported in {until})" if until else f" (needs {first_release(since, version)})"
         )
     return f"{problem}.", f"Use {' or '.join(allowed)}."
 
@@ -316,7 +316,7 @@ def _check_identities(_name: str, text: str, version: Version) -> _Problem:
     if "," not in text or version >= _LISTS_IDENTITIES:
         return None
     return (
-        f"has several names, but etcd {version} compares the whole text with the name in a certificate.",
+        f"has several names, but etcd {version} compares the whole string with the name in a certificate.",
         f"Set a single name, or use {_LISTS_IDENTITIES} or newer.",
     )
 

@@ -84,7 +84,7 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
         ("max-snapshots" in values and version >= (3, 6, 0), "max-snapshots is deprecated since 3.6"),
         (
             "v2-deprecation" in values and version >= (3, 6, 0),
-            "v2-deprecation is deprecated since 3.6: all but write-only-skip-check is ignored",
+            "v2-deprecation is deprecated since 3.6: any value other than write-only-skip-check is ignored",
         ),
         (
             _number(values.get("bcrypt-cost", "10")) not in _BCRYPT_COSTS,

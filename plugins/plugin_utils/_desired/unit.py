@@ -80,7 +80,7 @@ def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
         yield (
             f"{spec.data_dir} is a volume of a container engine, which `docker volume prune` or `podman volume prune` "
             "deletes while the member serves: set etcd_data_dir to another directory, such as "
-            f"/var/lib/{spec.service}, and the member's turn moves the data there"
+            f"/var/lib/{spec.service}, and the next run moves the data there"
         )
     if spec.deployment == "procfile" and needs_of(spec).locked_memory:
         yield "memory-mlock: etcd exits once its database outgrows `ulimit -l` of the user that runs the Procfile"

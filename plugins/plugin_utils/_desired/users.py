@@ -72,11 +72,11 @@ def user_faults(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
         yield ValidationError("etcd_auth", "needs a password for root.", "Set etcd_auth_password.")
     elif first.auth and first.auth_user != ROOT:
         problem = f"{first.auth_user!r} cannot enable authentication, only root can."
-        yield ValidationError("etcd_auth_user", problem, "Leave it out, and set etcd_auth_password to root's.")
+        yield ValidationError("etcd_auth_user", problem, "Unset it, and set etcd_auth_password to root's password.")
     for name, options in first.users.items():
         if name == first.auth_user != ROOT:
-            problem = "is the user of the playbooks (etcd_auth_user), which needs the role root."
-            yield ValidationError(f"etcd_users: {name}", problem, "Leave it out, or log in as another user.")
+            problem = "is the user that the playbooks log in as (etcd_auth_user), which needs the role root."
+            yield ValidationError(f"etcd_users: {name}", problem, "Remove it, or log in as another user.")
             continue
         for problem, remedy in _faults(name, options):
             yield ValidationError(f"etcd_users: {name}", problem, remedy)
@@ -111,7 +111,7 @@ def _faults(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
     if not isinstance(certificate, bool):
         yield f"has the certificate {certificate!r}, not true or false.", "Set either a password, or certificate: true."
     elif state == "present" and bool(options.get("password")) == certificate:
-        yield "needs one way to log in.", "Set either a password, or certificate: true."
+        yield "needs exactly one way to log in.", "Set either a password, or certificate: true."
     for access in ACCESS:
         try:
             parse_permissions({access: [str(keys) for keys in to_list(options.get(access))]})

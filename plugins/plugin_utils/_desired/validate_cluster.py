@@ -169,7 +169,7 @@ def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[Validat
             problem = f"must be the same on all members of a cluster: {differences}."
             remedy = "Set one value for all of them, in the variables of their group."
             if attribute in ("tls_dir", "restore"):
-                remedy += " Each inventory has its own inventory_dir: write the path out."
+                remedy += " Each inventory has its own inventory_dir, so write the full path instead."
             yield ValidationError(variables[attribute], problem, remedy)
 
 

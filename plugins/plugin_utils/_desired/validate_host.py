@@ -201,7 +201,7 @@ def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[Validation
         (
             "etcd_discovery_endpoints",
             map(host_of, spec.discovery_endpoints) if spec.bootstrap == "discovery" else [],
-            "List URLs of the registry that every host can reach.",
+            "List URLs of the discovery service that every host can reach.",
         ),
         (
             "etcd_dns_addresses",

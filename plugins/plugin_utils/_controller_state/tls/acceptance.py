@@ -103,7 +103,7 @@ def _key_problem(authority: x509.Certificate) -> str:
         return ""
     has_curve = isinstance(key, ec.EllipticCurvePublicKey) and key.curve.name in _CURVES
     if not has_curve and not isinstance(key, ed25519.Ed25519PublicKey):
-        return "etcd only supports keys of the kinds RSA, Ed25519, and ECDSA with a curve of NIST"
+        return "etcd only supports RSA keys, Ed25519 keys, and ECDSA keys on a NIST curve"
     return ""
 
 

@@ -316,7 +316,7 @@ def replacement_reason(
         return invalid
     if not (is_issuer(authority, certificate) and has_issued(authority, text)):
         is_kept = any(has_issued(kept, text) for kept in keeps)
-        return "" if is_kept else "is of another authority"
+        return "" if is_kept else "is from another CA"
     missing = sorted({str(ip_of(name) or name) for name in names} - names_of(certificate))
     if missing:
         return f"is not valid for {', '.join(missing)}"
@@ -330,7 +330,7 @@ def validity_problem(certificate: x509.Certificate, now: dt.datetime) -> str:
     if not_after(certificate) <= now:
         return f"expired on {not_after(certificate):%Y-%m-%d}"
     if not_before(certificate) > now:
-        return f"is valid only from {not_before(certificate):%Y-%m-%d} on"
+        return f"is not valid until {not_before(certificate):%Y-%m-%d}"
     return ""
 
 

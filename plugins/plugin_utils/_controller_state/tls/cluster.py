@@ -108,7 +108,7 @@ def needed(
         )
         causes = list(own.values())[:1]
         if not own and any(path not in texts and path not in altered for path in expected):
-            causes.append("the trusted authorities change")
+            causes.append("the trusted CAs change")
         causes += [f"repairs {path}, whose content was changed" for path in altered]
         causes += [f"corrects the access: {cause}" for cause in (*unreadable, *_unsafe_access(spec, host))][:1]
         if causes:

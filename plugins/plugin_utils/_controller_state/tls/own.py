@@ -136,9 +136,9 @@ def _problem(
         return rejected
     unread = next(filter(None, map(unreadable, trusted)), "")
     if unread and authorities:
-        return f"is checked with {authorities.path}, which etcd cannot read: of a certificate there, {unread}"
+        return f"is verified with {authorities.path}, which has a certificate that etcd cannot read: {unread}"
     if trusted and not any(certificates.is_issuer(other, leaf) for other in trusted for leaf in (certificate, *chain)):
-        return f"was not issued by an authority in {authorities.path if authorities else ''}"
+        return f"was not issued by a CA in {authorities.path if authorities else ''}"
     return ""
 
 

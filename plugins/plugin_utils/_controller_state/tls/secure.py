@@ -154,7 +154,7 @@ def _secured(
         valid_from = max(now - certificates.EARLIER, *map(certificates.not_before, signers))
         _refuse_other_clocks(observed, now, valid_from, refusals)
     note = (
-        f"there is no other new authority yet, since the previous one is still accepted: remove {directory.path}/"
+        f"the CA is not rotated again yet, because the previous CA is still trusted: remove {directory.path}/"
         f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
     )
     notes = [note] if new_authority and is_trusted and is_changing else []
@@ -167,13 +167,13 @@ def _secured(
         end = certificates.not_after(trust.authority)
         if end - now < SOON:
             notes.append(
-                f"the authority in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and all that it has signed "
-                "with it: put a certificate with the same key and name there, and run"
+                f"the CA in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
+                "has signed: put a renewed certificate with the same key and name there, and run again"
             )
     after = connected(specs, change, trusts)
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
-        f"members go on trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
+        f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
     )
     return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes)
 

@@ -27,14 +27,14 @@ if t.TYPE_CHECKING:
     from cryptography import x509
 
 _ALL_NEW = (
-    "the certificate authorities of the restored cluster are not beside the inventory, so all its applications need "
-    "new certificates, from {path}. If you have the former directory, run with -e etcd_tls_dir=DIRECTORY "
+    "the CAs of the restored cluster are not next to the inventory, so all its applications need "
+    "new certificates, from {path}. If you have the previous directory, run with -e etcd_tls_dir=DIRECTORY "
     "-e etcd_tls_new_authority=true"
 )
 _SUCCESSOR = (
-    "applications of the cluster with {owner} go on with their certificates, as this one takes its place. If that one "
-    "still runs, each of the two accepts the other's applications: then give this one authorities of its own, with "
-    "-e etcd_tls_dir={free} -e etcd_tls_new_authority=true"
+    "applications of the cluster with {owner} keep their certificates, because this cluster takes its place. If the "
+    "old cluster still runs, each cluster accepts the other's applications: in that case, give this cluster its own "
+    "CAs with -e etcd_tls_dir={free} -e etcd_tls_new_authority=true"
 )
 
 
@@ -131,14 +131,14 @@ def _separation(
     replaces = present is not None and certificates.has_same_key(present.authority, theirs.authority)
     if replaces or (present is not None and _has(present.previous, theirs)):
         return replaces, (
-            f"{path} was also for {other}. This cluster has authorities of its own in {target} now, and all "
-            "applications go on with their certificates. Give those of this cluster new ones from there, then remove "
+            f"{path} was shared with {other}. This cluster now has its own CAs in {target}, and all existing "
+            "certificates still work. Give this cluster's applications new certificates from there, then remove "
             f"previous-{CLIENTS}.crt there and run again: applications of the other cluster are rejected from then on"
         )
     if certificates.has_issued(theirs.authority, open_directory(own).read(f"{CLIENTS}-cross.crt") or ""):
         return False, (
-            f"applications of this cluster are still accepted by {other}, with which it has shared an authority, until "
-            "that has a new one, too: run it with -e etcd_tls_new_authority=true"
+            f"applications of this cluster are still accepted by {other}, with which it has shared a CA, until "
+            "that cluster has a new CA too: run that cluster with -e etcd_tls_new_authority=true"
         )
     return False, ""
 

@@ -110,7 +110,7 @@ _DAY = 86400
 _FEW = 100  # with fewer writes during the measurement, the writes since the server's start are used
 _ENOUGH = 1000  # the first writes after a start are slow on any disk
 _WRITES = (
-    ("writes to the log", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
+    ("writes to the WAL", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
     ("commits to the database", "etcd_disk_backend_commit_duration_seconds", DATABASE_COMMIT),
 )
 _OLDEST = Version(3, 4, 0)
@@ -213,7 +213,7 @@ def _memory(server: Server) -> str:
 
 def _processors(server: Server) -> str:
     """Describe how long etcd waits for a CPU if that is excessive, or else return an empty string."""
-    return f"etcd has to wait for one {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
+    return f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
 
 
 def _slow_disk(server: Server) -> str:
@@ -308,7 +308,7 @@ def _clocks(servers: t.Sequence[Server]) -> _Evidence:
             yield (
                 "clock-differs",
                 names.get(clock.id, clock.id),
-                f"it is {duration_text(abs(difference))} {direction} that of {names.get(middle.id, middle.id)}",
+                f"it is {duration_text(abs(difference))} {direction} the clock of {names.get(middle.id, middle.id)}",
             )
 
 

@@ -59,16 +59,19 @@ def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool =
         heads = ["TIME", "REVISION", "WHAT", "USER", "THROUGH", *(["VALUE"] if values else [])]
         lines += aligned([heads, *(_row(change, since.tzinfo, several_days, values=values) for change in changes)])
     if result["more"]:
-        text = "Set etcd_history_since or etcd_history_until to go on, or etcd_history_limit"
+        text = "Set etcd_history_since or etcd_history_until to see the others, or raise etcd_history_limit"
         lines.append(f"  There are more than {len(changes):,}. {text}")
     if any(not change["exact"] for change in changes):
-        lines.append("  by: it happened then or before. Nothing had read the log for a while, or several requests fit")
+        lines.append(
+            "  by: the change happened at or before that time. The WAL was not read for a while, or several requests "
+            "match"
+        )
     lines += [
-        f"  NOT KNOWN: what was changed from {moment_text(since)} to {moment_text(until)}, of which there is no log"
+        f"  NOT KNOWN: what was changed from {moment_text(since)} to {moment_text(until)}, for which there is no WAL"
         for since, until in result["gaps"]
     ]
     if result["gaps"] == [[result["since"], result["until"]]]:
-        lines.append("  → to archive the log from now on, set etcd_backup_every and run quorum.etcd.site")
+        lines.append("  → to archive the WAL from now on, set etcd_backup_every and run quorum.etcd.site")
     return "\n".join([*lines, *_remedy(changes, restore)])
 
 

@@ -133,4 +133,4 @@ def failure(outcome: t.Mapping[str, t.Any]) -> str:
 
 def notice(remedy: Remedy, reason: str, command: str) -> str:
     """Format the notification for an operator, with the alerts, the reason, and the command to run next."""
-    return f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {reason}\nTo go on, type:\n  {command}"
+    return f"etcd cluster {remedy.cluster}: {', '.join(remedy.alerts)}: {reason}\nTo continue, run:\n  {command}"

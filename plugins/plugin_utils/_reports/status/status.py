@@ -452,7 +452,7 @@ def _row(host: str, name: str, observed: ObservedHost, member: Member | None, vi
             place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
             problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
         if is_other:
-            problem += f", and its data is of another cluster ({cluster_id_of(observed)}): run quorum.etcd.site"
+            problem += f", and its data belongs to another cluster ({cluster_id_of(observed)}): run quorum.etcd.site"
     expiry = first_expiry(observed)
     settings = observed.environment or {}
     return fill(

@@ -32,7 +32,7 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
     """
     if not status.parts:
         return _text_below(_title(status), status, now)
-    unplaced = f"cluster {status.name}: in none of these, or not known in which"
+    unplaced = f"cluster {status.name}: hosts that are in none of these clusters, or whose cluster is unknown"
     tables = [_text_below(_title(part) if part.id else unplaced, part, now) for part in status.parts]
     return "\n\n".join([_parts_text(status), *tables])
 
@@ -69,7 +69,7 @@ def _parts_text(status: ClusterStatus) -> str:
         for part in status.parts
     ]
     known = [f"{cluster} ({members})" for cluster, members in hosts if cluster]
-    unknown = "".join(f"; not known in which: {members}" for cluster, members in hosts if members and not cluster)
+    unknown = "".join(f"; cluster unknown: {members}" for cluster, members in hosts if members and not cluster)
     return (
         f"cluster {status.name}: THESE ARE {len(known)} CLUSTERS, WITH DIFFERENT KEYS: {', '.join(known)}{unknown}\n"
         "  → if that is intended, set another etcd_cluster_name for each, or use one inventory at a time\n"
@@ -117,7 +117,7 @@ def _standing_by(rows: t.Sequence[Row]) -> str:
     name = next((row.stands_by for row in rows if row.stands_by), "")
     if not name:
         return f"not observed: {', '.join(row.name for row in rows)}, without a vote"
-    return f"{name} stands by, {len(healthy)} of {len(rows)} members, {behind}"
+    return f"standby {name}: {len(healthy)} of {len(rows)} members, {behind}"
 
 
 def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
@@ -141,7 +141,7 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     unseen = [row.host for row in status.rows if row.host and "unobserved" in row.role]
     others += f"; not known on {', '.join(unseen)}" if unseen else ""
     if backup is not None:
-        proof = "proven" if backup.proven else "not compared with the members"
+        proof = "verified" if backup.proven else "not compared with the members"
         age = duration_text(max(now - backup.time, 0))
         count = f"{backup.count} kept{others}"
         yield f"  backup: {age} ago on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
@@ -150,7 +150,7 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
         yield f"  stored in a repository outside the hosts: {age}"
         for since, until in reversed(status.moments):
             ago = duration_text(max(now - until, 0))
-            yield f"  any moment can be restored from {moment_text(since)} until {ago} ago"
+            yield f"  point-in-time recovery is possible from {moment_text(since)} until {ago} ago"
     elif status.backups_unknown:
         yield f"  backup: not known{others}"
     elif status.scheduled:
@@ -171,7 +171,7 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
     is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
     if space is not None and (space.percent >= _FULL or is_loose):
         free = size_text(status.free)
-        yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting gives {free} back"
+        yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting frees {free}"
 
 
 def _why_unknown(rows: t.Sequence[Row]) -> str:
@@ -184,7 +184,7 @@ def _why_unknown(rows: t.Sequence[Row]) -> str:
         reasons.append(f"{', '.join(hidden)} {HIDDEN}")
     if not reasons and any(row.role == "unobserved" for row in rows):
         reasons.append("not all hosts were observed")
-    return "; ".join(reasons) or "no member lists the others"
+    return "; ".join(reasons) or "no member returns the member list"
 
 
 def _cells(row: Row) -> tuple[str, ...]:

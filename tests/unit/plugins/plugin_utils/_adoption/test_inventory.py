@@ -328,7 +328,7 @@ def test_a_server_that_only_listens_on_unix_sockets() -> None:
     environment = {**process.environment, "ETCD_LISTEN_CLIENT_URLS": "unix:///run/kv/kv.sock"}
     server = change(server, process=dataclasses.replace(process, environment=environment))
     (refusal,) = refused([change(server, "local", healthy=False, problem="has no address")]).refusals
-    assert (refusal.code, "unix sockets" in refusal.reason) == ("adoption-differs", True)
+    assert (refusal.code, "Unix sockets" in refusal.reason) == ("adoption-differs", True)
     assert "listen-client-urls" in refusal.remedy
 
 
@@ -342,7 +342,7 @@ def test_servers_that_another_unit_could_not_run_as_they_are() -> None:
     numbered = (ObservedPath(path, "1001", "1001", "0700"),)
     drop_ins = {"/etc/systemd/system/etcd.service.d/kv.conf": ("ExecStart",)}
     for changed, word in (
-        (change(server, process=dataclasses.replace(process, environment=names)), "users limit clients"),
+        (change(server, process=dataclasses.replace(process, environment=names)), "restrict clients with"),
         (change(server, process=dataclasses.replace(process, environment=commented)), "ETCD_NAME"),
         (
             change(server, process=dataclasses.replace(process, surroundings={"DynamicUser": ("yes",)})),

@@ -60,7 +60,7 @@ def test_a_name_that_no_inventory_can_have() -> None:
     """In an environment file, a comment after a value is a part of it."""
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Restart it with another one (ETCD_NAME or --name), which etcd takes over.",
+        "Restart it with another name (ETCD_NAME or --name). etcd then updates the member list.",
         lambda: with_settings(ETCD_NAME="kv # its name"),
         lambda: with_settings(ETCD_NAME="kv"),
     )
@@ -95,7 +95,7 @@ def test_servers_without_units() -> None:
     without = dataclasses.replace(change(SERVER, process=None, local=None), services=("", ""))
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Run each by a unit of its own first.",
+        "Run each server in its own systemd unit first.",
         lambda: clusters_of([without]),
         adopt,
     )
@@ -104,7 +104,8 @@ def test_servers_without_units() -> None:
 def test_whom_a_server_admits() -> None:
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Take allowed-cn out of client-transport-security, and restart it. Etcd's users limit clients, too.",
+        "Remove allowed-cn from client-transport-security, and restart the server. "
+        "You can restrict clients with etcd's authentication instead.",
         lambda: with_settings(ETCD_ALLOWED_CN="app"),
         with_settings,
     )

@@ -79,8 +79,8 @@ def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str
     plugin._execute_module = execute
     tried(
         "plugin_utils/_ansible/action.py",
-        "Install a newer one, such as the package python3.11, and set ansible_python_interpreter to its path, such as "
-        "/usr/bin/python3.11.",
+        "Install a newer Python, such as the package python3.11, and set ansible_python_interpreter to its path, "
+        "such as /usr/bin/python3.11.",
         lambda: plugin.call("server_info", {}, {}),
         lambda: plugin.call("server_info", {}, {"ansible_python_interpreter": "/usr/bin/python3.11"}),
     )

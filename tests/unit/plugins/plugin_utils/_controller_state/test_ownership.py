@@ -253,7 +253,7 @@ def test_the_second_cluster_that_had_the_directory_is_restored(controller: Contr
 def test_of_two_runs_at_once_one_gets_the_name(controller: Controller) -> None:
     paths = [own_directory(f"{controller.top}/.etcd/pki/etcd", cluster)[0] for cluster in (PRODUCTION, STAGING)]
     claim(paths[0], PRODUCTION)
-    with pytest.raises(Refused, match="is now that of another cluster: etcd1, etcd2"):
+    with pytest.raises(Refused, match="now belongs to another cluster: etcd1, etcd2"):
         claim(paths[1], STAGING)
     tried(
         "plugin_utils/_controller_state/ownership.py",
@@ -349,7 +349,7 @@ def test_which_cluster_a_play_means(
         both = {**hostvars, "etcd1": {"ansible_host": "10.0.0.1", "inventory_file": "/srv/prod.yml"}}
         tried(
             "plugin_utils/_controller_state/ownership.py",
-            "Run with the inventory of the one you mean, too (-i).",
+            "Add the inventory of the cluster that you mean (-i).",
             lambda: directory_of_play(f"{path}/{named}", hostvars),
             lambda: directory_of_play(f"{path}/{named}", both),
         )

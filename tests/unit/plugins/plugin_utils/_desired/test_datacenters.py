@@ -109,7 +109,10 @@ def test_a_cluster_that_was_in_two_goes_on_to_allow_their_learners(limit: dict[s
         (sides("here", "here"), ""),
         (sides(version="3.5.35"), "need etcd 3.6"),
         (sides(second=""), "is not set for etcd3, etcd4"),
-        ([*sides(), spec(5, datacenter="lon")], "fra, ams, lon are more than two"),
+        (
+            [*sides(), spec(5, datacenter="lon")],
+            "at most two data centers are supported, but the hosts are in fra, ams, lon",
+        ),
         (sides(**{**BY_DNS, "address": "x.example.com"}), "cannot find each other by dns"),
     ],
 )

@@ -365,33 +365,35 @@ CASES: dict[str, Case] = {
     "authority/expired, and replaced before": Case(
         secured,
         {"years": 21, "before": NEW_AUTHORITY},
-        {r"-e (\S+true) .* If there is a (\S+) in it, move the directory aside first": anew},
+        {r"-e (\S+true) .* If that directory contains a (\S+), move the directory aside first": anew},
     ),
     "authority/names": Case(
         company,
         {"extension": "nameConstraints=critical,permitted;DNS:example.com"},
-        {"Use an authority that may": {"extension": ""}},
+        {"Use a CA that may": {"extension": ""}},
     ),
     "authority/no-certificate": Case(
         authority, {"certificate": "x"}, {"Put a certificate there": {"certificate": OWN}}
     ),
     "authority/none": Case(
-        authority, {"certificate": LEAF}, {"Put the authority's own certificate there": {"certificate": OWN}}
+        authority, {"certificate": LEAF}, {"Put the CA's own certificate there": {"certificate": OWN}}
     ),
     "authority/other-key": Case(
         authority,
         {"certificate": certificates.to_pem(OTHER.certificate) + OWN},
         {
             "Restore the key": {"key": certificates.write_authority(OTHER)[1]},
-            "put the one of the key first": {"certificate": OWN + certificates.to_pem(OTHER.certificate)},
+            "put the certificate that matches the key first": {
+                "certificate": OWN + certificates.to_pem(OTHER.certificate)
+            },
         },
     ),
     "authority/rejected": Case(
         company,
         {"extension": "keyUsage=digitalSignature", "tls": "true"},
         {
-            "Use another authority": {"extension": ""},
-            "then leave etcd_tls out": {"tls": "", "settings": {"cert-file": "/a", "key-file": "/b"}},
+            "Use another CA": {"extension": ""},
+            "leave etcd_tls unset": {"tls": "", "settings": {"cert-file": "/a", "key-file": "/b"}},
         },
     ),
     "authority/unreadable-key": Case(authority, {"key": "x"}, {"must be in PEM format": {"key": KEY}}),
@@ -437,17 +439,17 @@ CASES: dict[str, Case] = {
     "election-timeout/beats": Case(
         settings,
         {"election-timeout": 3},
-        {"Set it to (.+), and heartbeat-interval to a tenth": in_tenths},
+        {"Set it to (.+), and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "election-timeout/beats, as heartbeats are slow": Case(
         settings,
         {"heartbeat-interval": 100_000},
-        {"Set it to (.+), and heartbeat-interval to a tenth": in_tenths},
+        {"Set it to (.+), and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "election-timeout/long": Case(
         settings,
         {"election-timeout": 60_000, "heartbeat-interval": 12_000},
-        {"Set it to (.+) or less, and heartbeat-interval to a tenth": in_tenths},
+        {"Set it to (.+) or less, and heartbeat-interval to at most a tenth": in_tenths},
     ),
     "enable-log-rotation": Case(
         settings, {"enable-log-rotation": True}, {"Set log-outputs to a file": {"log-outputs": "/var/log/etcd.log"}}
@@ -520,7 +522,7 @@ CASES: dict[str, Case] = {
     "etcd_datacenter/many": Case(
         lambda names: sides(*names),
         {"names": ("fra", "ams", "lon")},
-        {"leave etcd_datacenter out": {"names": [""] * 3}},
+        {"leave etcd_datacenter unset": {"names": [""] * 3}},
     ),
     "etcd_datacenter/unset": Case(
         lambda names: sides(*names),
@@ -546,8 +548,8 @@ CASES: dict[str, Case] = {
         host,
         {**DISCOVERY, "discovery_protocol": "v9", "version": "3.5.35"},
         {
-            "Leave it out": {"discovery_protocol": ""},
-            "(v3) from etcd 3.6": lambda word: {"discovery_protocol": word, "version": "3.6.16"},
+            "Leave it unset": {"discovery_protocol": ""},
+            "(v3) with etcd 3.6": lambda word: {"discovery_protocol": word, "version": "3.6.16"},
             "(v2) or .* before 3.7": lambda word: {"discovery_protocol": word},
             "or (public) before 3.7": lambda word: {"discovery_protocol": word},
         },
@@ -679,17 +681,19 @@ CASES: dict[str, Case] = {
         proxy, {"unmanaged": True}, {"Disable and remove that unit, or set etcd_service": {"unmanaged": False}}
     ),
     "etcd_service/shared": Case(
-        machine, {"etcd1": {}, "etcd2": {"service": "etcd-1"}}, {"Use a different one": {"etcd2": {"service": "b"}}}
+        machine,
+        {"etcd1": {}, "etcd2": {"service": "etcd-1"}},
+        {"Use a different service name": {"etcd2": {"service": "b"}}},
     ),
     "etcd_shutdown_wait": Case(
         role,
         {"etcd_shutdown_wait": 60, "etcd_auth_user": "ops", "etcd_auth_password": "x"},
-        {"Set (.+?),": lambda name: {name: "1h"}, "leave it out": {"etcd_shutdown_wait": UNSET}},
+        {"Set (.+?),": lambda name: {name: "1h"}, "unset etcd_shutdown_wait": {"etcd_shutdown_wait": UNSET}},
     ),
     "etcd_switchover_to/alone": Case(
         lambda to, names: switchover(to, *names),
         {"to": "ams", "names": ("", "")},
-        {"Set etcd_datacenter for all of them": {"names": ("fra", "ams")}},
+        {"Set etcd_datacenter for all hosts": {"names": ("fra", "ams")}},
     ),
     "etcd_switchover_to/unknown": Case(
         lambda to: switchover(to, "fra", "ams"),
@@ -699,12 +703,12 @@ CASES: dict[str, Case] = {
     "etcd_tls": Case(
         host,
         {"tls": "true", "settings": {"auto-tls": True}},
-        {"Take them out": {"settings": {}}, "leave etcd_tls out": {"tls": ""}},
+        {"Remove them from etcd_settings": {"settings": {}}, "leave etcd_tls unset": {"tls": ""}},
     ),
     "etcd_tls_authorities": Case(
         by_variable,
         {"option": NEW_AUTHORITY},
-        {"Run once from a machine that keeps etcd_tls_dir": {"elsewhere": True, "option": ""}},
+        {"Run once from a machine where etcd_tls_dir is persistent": {"elsewhere": True, "option": ""}},
     ),
     "etcd_tls_dir/encrypted": Case(directory, {"path": "pki"}, {"Run with the vault password": {"password": "secret"}}),
     "etcd_tls_dir/lost": Case(
@@ -712,12 +716,14 @@ CASES: dict[str, Case] = {
         {"path": "project/pki"},
         {
             "Set etcd_tls_dir to a directory below": {"path": "exposed/pki"},
-            "give the job the files' texts": {"texts": True},
+            "give the job the contents of the files": {"texts": True},
         },
     ),
     "etcd_tls_dir/missing": Case(for_clients, {"path": "other"}, {"Name the cluster's etcd_tls_dir": {"path": "pki"}}),
     "etcd_tls_dir/read-only": Case(
-        creating, {"path": "/proc/pki"}, {"Set etcd_tls_dir to a directory that this user keeps": {"path": "pki"}}
+        creating,
+        {"path": "/proc/pki"},
+        {"Set etcd_tls_dir to a persistent directory that this user can write": {"path": "pki"}},
     ),
     "etcd_tls_dir/unsigned": Case(
         secured,
@@ -727,12 +733,12 @@ CASES: dict[str, Case] = {
     "etcd_tls_dir/unsigned, and replaced before": Case(
         secured,
         {"years": 4, "missing": "ca.key", "before": NEW_AUTHORITY},
-        {r"-e (\S+true) .* If there is a (\S+) in it, move the directory aside first": anew},
+        {r"-e (\S+true) .* If that directory contains a (\S+), move the directory aside first": anew},
     ),
     "etcd_tls_dir/unsigned, with authorities from a variable": Case(
         by_variable,
         {"years": 4, "missing": "ca.key"},
-        {"Copy it": {"missing": ""}, "on a machine that keeps etcd_tls_dir": {"elsewhere": True}},
+        {"Copy it": {"missing": ""}, "on a machine where etcd_tls_dir is persistent": {"elsewhere": True}},
     ),
     "etcd_connect/relative": Case(
         host, {"connect_ca_path": "ca.crt"}, {"absolute path": {"connect_ca_path": "/pki/ca.crt"}}
@@ -745,7 +751,7 @@ CASES: dict[str, Case] = {
     "etcd_connect/managed": Case(
         host,
         {"connections": Connections(files=True), "connect_ca_path": "/pki/ca.crt"},
-        {"Delete it": {"connect_ca_path": UNSET}, "leave etcd_tls out": {"connections": UNSET}},
+        {"Delete it": {"connect_ca_path": UNSET}, "leave etcd_tls unset": {"connections": UNSET}},
     ),
     "etcd_tls_names": Case(
         host,
@@ -814,7 +820,9 @@ CASES: dict[str, Case] = {
         {"obstacle": "/pki (0700 of root:root)"},
         {"Give the group of etcd access": {"obstacle": ""}, "set etcd_user to the owner": {"user": "root"}},
     ),
-    "one-place": Case(steps, {"release": "/opt/etcd/current"}, {"Use etcd_version in it": {"release": "/opt/etcd/{}"}}),
+    "one-place": Case(
+        steps, {"release": "/opt/etcd/current"}, {"Use etcd_version in the value": {"release": "/opt/etcd/{}"}}
+    ),
     "pair": Case(settings, {"cert-file": "/a"}, {"Set (.+), too": lambda name: {name: "/b"}}),
     "peer-cert-allowed-hostname": Case(
         settings,
@@ -831,7 +839,7 @@ CASES: dict[str, Case] = {
     "service-name": Case(
         host, {"service": "größe.service"}, {"Use letters from a to z.*without .service": {"service": "groesse"}}
     ),
-    "shared": Case(hosts, {"etcd1": {}, "etcd2": {"name": "etcd1"}}, {"Use a different one": {"etcd2": {}}}),
+    "shared": Case(hosts, {"etcd1": {}, "etcd2": {"name": "etcd1"}}, {"Use a different value": {"etcd2": {}}}),
     "shared-address": Case(
         hosts,
         {f"etcd{number}": {"address": "10.0.2.15", "machine": found} for number, found in NAT.items()},
@@ -845,7 +853,7 @@ CASES: dict[str, Case] = {
     "shared-directory": Case(
         machine,
         {"etcd1": {}, "etcd2": {"data_dir": "/var/lib/etcd-1/two"}},
-        {"Use separate directories, neither of them in the other": {"etcd2": {"data_dir": "/var/lib/two"}}},
+        {"Use separate directories that are not nested": {"etcd2": {"data_dir": "/var/lib/two"}}},
     ),
     "shared-ports": Case(
         machine,
@@ -877,14 +885,14 @@ CASES: dict[str, Case] = {
     "upgrade": Case(
         upgrading,
         {"problem": "no space left on device"},
-        {"Remove the cause": {"problem": ""}, "set etcd_version to each in turn": {"upgrade": ()}},
+        {"Remove the cause": {"problem": ""}, "set etcd_version to each minor version in turn": {"upgrade": ()}},
     ),
 }
 
 
 # What the code says about settings of etcd, as whole remedies.
 SETTINGS: dict[str, Case] = {
-    "a number as the name": Case(host, {"settings": {1: "x"}}, {"Take it out.": {"settings": {}}}),
+    "a number as the name": Case(host, {"settings": {1: "x"}}, {"Remove it.": {"settings": {}}}),
     "the configuration file": Case(
         host,
         {"settings": {"config-file": "/a"}},
@@ -946,7 +954,7 @@ SETTINGS: dict[str, Case] = {
         },
     ),
     "a later setting": Case(
-        settings, {"version": "3.5.35", "max-learners": 2}, {"Take it out.": {"max-learners": UNSET}}
+        settings, {"version": "3.5.35", "max-learners": 2}, {"Remove it.": {"max-learners": UNSET}}
     ),
     "a variable": Case(
         settings,
@@ -958,13 +966,13 @@ SETTINGS: dict[str, Case] = {
         {"heartbeat-intervall": 100},
         {"Did you mean heartbeat-interval?": {"heartbeat-intervall": UNSET, "heartbeat-interval": 100}},
     ),
-    "nonsense": Case(settings, {"zzz": 1}, {"Take it out.": {"zzz": UNSET}}),
+    "nonsense": Case(settings, {"zzz": 1}, {"Remove it.": {"zzz": UNSET}}),
     "nothing": Case(settings, {"log-level": ""}, {"Use null to remove a setting.": {"log-level": None}}),
-    "a control character": Case(settings, {"auth-token": "simple\n"}, {"Take them out.": {"auth-token": "simple"}}),
+    "a control character": Case(settings, {"auth-token": "simple\n"}, {"Remove them.": {"auth-token": "simple"}}),
     "a long text": Case(
         settings, {"host-whitelist": "a" * 131072}, {"Shorten it.": {"host-whitelist": "a,10.0.0.1,127.0.0.1"}}
     ),
-    "a type": Case(settings, {"log-level": object()}, {"Use text, a number or a list.": {"log-level": "debug"}}),
+    "a type": Case(settings, {"log-level": object()}, {"Use a string, a number or a list.": {"log-level": "debug"}}),
     "a mapping": Case(settings, {"log-level": {"a": True}}, {"Use a single value.": {"log-level": "debug"}}),
     "a list": Case(settings, {"log-level": ["debug"]}, {"Use a single value.": {"log-level": "debug"}}),
     "a gate without a boolean": Case(
@@ -975,7 +983,7 @@ SETTINGS: dict[str, Case] = {
     "an item with a comma": Case(
         settings,
         {"log-outputs": ["stderr,stdout"]},
-        {"Each item must be text without commas.": {"log-outputs": ["stderr", "stdout"]}},
+        {"Each item must be a string without commas.": {"log-outputs": ["stderr", "stdout"]}},
     ),
     "no boolean": Case(settings, {"pre-vote": "yes"}, {"Use true or false.": {"pre-vote": True}}),
     "no number": Case(
@@ -987,7 +995,7 @@ SETTINGS: dict[str, Case] = {
         {"The largest number is 9223372036854775807.": {"quota-backend-bytes": 9223372036854775807}},
     ),
     "no natural number": Case(settings, {"snapshot-count": "many"}, {"Write digits only.": {"snapshot-count": 10000}}),
-    "a negative number": Case(settings, {"snapshot-count": -1}, {"Write a number from 0 on.": {"snapshot-count": 0}}),
+    "a negative number": Case(settings, {"snapshot-count": -1}, {"Use 0 or a positive number.": {"snapshot-count": 0}}),
     "a number that is too large": Case(
         settings,
         {"max-concurrent-streams": 2**32},
@@ -1105,7 +1113,7 @@ SETTINGS: dict[str, Case] = {
     "a boolean": Case(
         settings,
         {"distributed-tracing-service-name": True, "enable-distributed-tracing": True},
-        {"Quote it if it is meant as text.": {"distributed-tracing-service-name": "true"}},
+        {"Quote it if it is meant as a string.": {"distributed-tracing-service-name": "true"}},
     ),
     "no gate": Case(
         settings,

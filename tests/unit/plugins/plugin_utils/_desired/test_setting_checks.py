@@ -54,7 +54,7 @@ class TestNames:
         )
         tried(
             "plugin_utils/_desired/setting_checks.py",
-            "Take it out.",
+            "Remove it.",
             lambda: validate({"enable-v2": True}, V36),
             lambda: validate({}, V36),
         )

@@ -109,13 +109,13 @@ def test_remedies() -> None:
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Leave it out, and set etcd_auth_password to root's.",
+        "Unset it, and set etcd_auth_password to root's password.",
         lambda: errors(auth=True, auth_user="admin", auth_password="x"),
         lambda: errors(auth=True, auth_password="root's"),
     )
     tried(
         "plugin_utils/_desired/users.py",
-        "Leave it out, or log in as another user.",
+        "Remove it, or log in as another user.",
         lambda: errors(auth_user="ops", auth_password="x", users={"ops": {"password": "x"}}),
         lambda: errors(auth_user="ops", auth_password="x"),
         lambda: errors(auth_user="root", auth_password="y", users={"ops": {"password": "x"}}),

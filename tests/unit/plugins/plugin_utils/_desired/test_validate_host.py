@@ -192,7 +192,7 @@ def test_remedies() -> None:
     )
     tried(
         "plugin_utils/_desired/validate_host.py",
-        "List URLs of the registry that every host can reach.",
+        "List URLs of the discovery service that every host can reach.",
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://0.0.0.0:2379",)),
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://10.0.0.9:2379",)),
     )

@@ -100,9 +100,9 @@ def test_when_a_certificate_is_replaced() -> None:
     assert reason(names=["10.0.0.1", "b"]) == "is not valid for 10.0.0.1, b"
     assert reason(days=600).startswith("expires on ")
     assert reason(days=1100).startswith("expired on ")
-    assert reason(days=-3).startswith("is valid only from ")
+    assert reason(days=-3).startswith("is not valid until ")
     foreign = certificates.sign(other, public_key(), NAMES, NOW)
-    assert reason(foreign) == "is of another authority"
+    assert reason(foreign) == "is from another CA"
     assert reason(foreign, keeps=[other.certificate]) == reason(foreign, days=600, keeps=[other.certificate]) == ""
     assert reason(foreign, days=1100, keeps=[other.certificate]).startswith("expired on ")
     assert certificates.is_broken(signed, NOW + 1100 * day)
@@ -120,7 +120,7 @@ def test_files_that_are_no_usable_authority() -> None:
         return str(caught.value)
 
     assert certificates.read_authority(own, key, NOW, path="ca.crt").certificate == authority.certificate
-    assert "is not the certificate of an authority" in problem(leaf, key)
+    assert "is not a CA certificate" in problem(leaf, key)
     assert "belongs to another certificate" in problem(own, certificates.write_authority(other)[1])
     assert "expired on" in problem(own, key, NOW + dt.timedelta(days=8000))
     assert "there is no certificate" in problem("x", key)
@@ -147,8 +147,8 @@ def test_a_common_name_of_any_cluster_is_short_enough(name: str) -> None:
         ("1.2.3.4.5=critical,ASN1:NULL", "P-256", r"its extension 1\.2\.3\.4\.5"),
         ("subjectKeyIdentifier=critical,hash", "P-256", "subjectKeyIdentifier is marked as critical"),
         ("authorityInfoAccess=critical,OCSP;URI:http://ca.example.com/", "P-256", "authorityInfoAccess is marked"),
-        ("", "secp256k1", "only supports keys"),
-        ("", "ed448", "only supports keys"),
+        ("", "secp256k1", "only supports RSA keys"),
+        ("", "ed448", "only supports RSA keys"),
         ("", "RSA-PSS", "only for RSA-PSS"),
         ("", "1024", "its RSA key has 1,024 bits"),
     ],

@@ -251,7 +251,7 @@ def test_the_plan_names_the_cas_that_are_taken_from_members(cluster: Reporting, 
         secured = prepare_tls(stopped, lambda _path: Directory(str(tmp_path / "new")), NOW, (), check_mode=check_mode)[
             0
         ]
-        assert len([note for note in secured.notes if "go on trusting" in note and "CN=etcd etcd" in note]) == 2
+        assert len([note for note in secured.notes if "keep trusting" in note and "CN=etcd etcd" in note]) == 2
 
 
 # --- Ownership ---

@@ -83,7 +83,7 @@ def observed(text: str, problem: str = "", *, running: bool = False) -> Observed
         (signed(), "does not fit its key /pki/server.key", "does not fit its key"),
         (signed("b.example.com"), "", "is not valid for etcd1.example.com"),
         (signed(server=False), "", "is not valid for both a server and a client"),
-        (signed(authority=OTHER), "", "was not issued by an authority in /pki/ca.crt"),
+        (signed(authority=OTHER), "", "was not issued by a CA in /pki/ca.crt"),
         ("", "cannot be read: No such file or directory", "cannot be read"),
     ],
 )
@@ -205,5 +205,5 @@ def test_files_to_replace() -> None:
 def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:
     host = {"etcd1": observed(signed(authority=OTHER))}
     (error,), _notes = check_own([SPEC], host, NOW)
-    assert "was not issued by an authority in /pki/ca.crt" in error.problem
+    assert "was not issued by a CA in /pki/ca.crt" in error.problem
     assert check_own([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == ([], [])

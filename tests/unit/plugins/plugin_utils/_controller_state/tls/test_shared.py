@@ -199,7 +199,7 @@ def test_the_former_authorities_turn_up_after_a_restore(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("place", "note"),
     [
-        ("original", "go on with their certificates, as this one takes its place"),
+        ("original", "keep their certificates, because this cluster takes its place"),
         ("named", ""),
         ("new", ""),
         ("missing", "all its applications need new certificates"),
@@ -251,7 +251,7 @@ def test_a_copy_for_other_machines_is_asked_about_only_if_it_matters(
     if variables:
         assert with_own_authorities(planned, Directory, check_mode=False) == (planned, "")
     else:
-        with pytest.raises(InvalidInput, match="It is not certain whether that is this one"):
+        with pytest.raises(InvalidInput, match="It is not certain whether that is this cluster"):
             with_own_authorities(planned, Directory, check_mode=False)
 
 

@@ -137,7 +137,7 @@ def test_a_quiet_cluster_is_judged_since_its_start(age: float, count: float, *, 
     if expected:
         (finding,) = findings_of("main", [member])
         assert finding.reason == (
-            "the disk is slow: 99 % of 2,000 writes to the log since the start 60 min ago took up to 64 ms, "
+            "the disk is slow: 99 % of 2,000 writes to the WAL since the start 60 min ago took up to 64 ms, "
             "and etcd needs less than 10 ms"
         )
 
@@ -192,7 +192,7 @@ def test_the_clock_that_differs_from_most(ahead: tuple[float, ...], round_trip: 
 def test_a_clock_may_be_fast_or_slow(ahead: float, evidence: str) -> None:
     peers = (ObservedPeer("id-etcd2", 0.0, ahead), ObservedPeer("id-etcd3", 0.0, 0.0))
     (finding,) = findings_of("main", [server(peers=peers), server("etcd2"), server("etcd3")])
-    assert f"{evidence} that of etcd" in finding.reason
+    assert f"{evidence} the clock of etcd" in finding.reason
 
 
 @pytest.mark.parametrize(

@@ -72,7 +72,7 @@ def test_the_hour_that_clocks_show_twice(monkeypatch: pytest.MonkeyPatch) -> Non
 def test_what_is_not_known_is_said() -> None:
     either = shown(change("/a", action="changed", users=["ann", "bob"], exact=False))
     assert "by 12:00:01.8  53,188    /a changed, 5 B  ann or bob  n1" in either[2]
-    assert "it happened then or before" in either[3]
+    assert "the change happened at or before that time" in either[3]
     assert shown(change("/a", users=["", "ann"]))[2].endswith("  - or ann  n1")
     gap = shown(gaps=[(NOON, NOON + 60)])
     assert gap[0].startswith("no changes found from")

@@ -76,9 +76,9 @@ def test_hosts_of_which_it_is_not_known_in_which_cluster_they_are() -> None:
     """One that a single cluster lists is there, and one that was never a member is in none."""
     observed = {"etcd1": of("c1", 1, 1, 3), "etcd2": of("c2", 2, 2), "new": stopped(0, data="absent")}
     status = status_of(observed, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
-    assert table(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); not known in which: etcd4")
+    assert table(status).splitlines()[0].endswith(": c1 (etcd1, etcd3), c2 (etcd2); cluster unknown: etcd4")
     assert [row.name for row in status.parts[2].rows] == ["new", "etcd4"]
-    assert "\ncluster etcd: in none of these, or not known in which\n" in table(status)
+    assert "\ncluster etcd: hosts that are in none of these clusters, or whose cluster is unknown\n" in table(status)
 
 
 def test_data_of_another_cluster_on_a_stopped_host() -> None:
@@ -87,7 +87,7 @@ def test_data_of_another_cluster_on_a_stopped_host() -> None:
     left = dataclasses.replace(left, data=dataclasses.replace(left.data, cluster_id="old"))
     status = status_of({"etcd1": of("c1", 1, 1, 2), "etcd2": left})
     assert not status.parts
-    told = "its server is not running, and its data is of another cluster (old): run quorum.etcd.site"
+    told = "its server is not running, and its data belongs to another cluster (old): run quorum.etcd.site"
     assert status.rows[1].problem == told
     alone = status_of({"etcd1": of("c1", 1, 1), "etcd2": left})
     assert table(alone).splitlines()[0] == "cluster etcd (c1): 1 of 1 healthy", "as after a failover"

@@ -121,7 +121,7 @@ def test_members_of_another_data_center_stand_by(learners: tuple[ObservedHost, .
     )
     voters = {f"etcd{number}": host(number, members=listed) for number in (1, 2)}
     found = status_of({**voters, **dict(zip(("etcd3", "etcd4"), learners))})
-    assert table(found).splitlines()[0] == f"cluster etcd (c1): 2 of 2 healthy; ams stands by, {readiness}"
+    assert table(found).splitlines()[0] == f"cluster etcd (c1): 2 of 2 healthy; standby ams: {readiness}"
     found = status_of(voters, {"etcd3": "is unreachable", "etcd4": "is unreachable"})
     assert table(found).splitlines()[0] == (
         "cluster etcd (c1): 2 of 2 healthy; not observed: etcd3, etcd4, without a vote"
@@ -343,7 +343,9 @@ def test_a_full_disk_is_named_where_the_server_is_down(log: str, disk: str) -> N
 
 def test_reasons_for_an_unknown_quorum() -> None:
     assert "quorum unknown: not all hosts were observed" in table(status_of({}, {"etcd1": "is unreachable"}))
-    assert "quorum unknown: no member lists the others" in table(status_of({"etcd1": answering(1, healthy=True)}))
+    assert "quorum unknown: no member returns the member list" in table(
+        status_of({"etcd1": answering(1, healthy=True)})
+    )
 
 
 def test_learners_that_only_the_list_shows() -> None:
@@ -404,9 +406,9 @@ def test_moments_are_those_that_any_host_can_restore() -> None:
         )
         for number, moments in spans.items()
     }
-    assert re.findall("any moment.*", table(status_of(observed), 4030.0)) == [
-        "any moment can be restored from 1970-01-01 00:50:00 UTC until 30 s ago",
-        "any moment can be restored from 1970-01-01 00:16:40 UTC until 26 min ago",
+    assert re.findall("point-in-time recovery.*", table(status_of(observed), 4030.0)) == [
+        "point-in-time recovery is possible from 1970-01-01 00:50:00 UTC until 30 s ago",
+        "point-in-time recovery is possible from 1970-01-01 00:16:40 UTC until 26 min ago",
     ]
 
 

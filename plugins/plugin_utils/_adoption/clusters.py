@@ -41,12 +41,12 @@ def find_clusters(
     left_out = {server.host: why_left_out(server) for server in servers}
     servers = [server for server in servers if not left_out[server.host]]
     for server in servers:
-        _refuse_unfit(server, refusals)
+        _refuse_unadoptable_host(server, refusals)
     voters = {server.host: server for server in servers if own_member(server.observed) is not None}
     groups = group_by_cluster({host: server.observed for host, server in voters.items()})
     clusters = [_with_standby_members([voters[host] for host in group], servers) for group in groups]
     for hosts in clusters:
-        _refuse_incomplete(hosts, servers, absent, refusals)
+        _refuse_members_without_host(hosts, servers, absent, refusals)
         _refuse_shared_names(hosts, refusals)
     _refuse_standby_without_voters(servers, {server.host for hosts in clusters for server in hosts}, refusals)
     refusals.raise_if_any()
@@ -103,7 +103,7 @@ def why_left_out(server: ObservedServer) -> str:
     return f"has an etcd that is part of {keeper.name}" if keeper is not None and keeper.kind == "owner" else ""
 
 
-def _refuse_unfit(server: ObservedServer, refusals: Refusals) -> None:
+def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None:
     """Add a refusal if the host's server cannot be adopted in its current state. A host without etcd passes."""
     host, observed = server.host, server.observed
     service, local = observed.service, observed.local
@@ -114,7 +114,7 @@ def _refuse_unfit(server: ObservedServer, refusals: Refusals) -> None:
     elif keeper is not None and keeper.problem and server.services and (not is_known or keeper.kind == "rootless"):
         _refuse(host, keeper.problem, keeper.remedy, refusals)
     elif observed.process is not None:
-        _refuse_unreadable(host, observed, refusals)
+        _refuse_unadoptable_server(host, observed, refusals)
     elif len(server.services) > 1 and any(server.services):
         names = [name.rpartition(".")[0] for name in server.services]
         servers = ", ".join(name or "one without a unit" for name in names)
@@ -137,7 +137,7 @@ def _refuse(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
     refusals.add("adoption-differs", host, state=_UNMANAGED, reason=reason, remedy=remedy)
 
 
-def _refuse_unreadable(host: str, observed: ObservedHost, refusals: Refusals) -> None:
+def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refusals) -> None:
     """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem.
 
     Examples are a learner, an unhealthy server, an unsupported version, and a configuration that the role cannot
@@ -240,7 +240,7 @@ def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:
     return all(url.strip().startswith("unix") for url in urls.split(","))
 
 
-def _refuse_incomplete(
+def _refuse_members_without_host(
     hosts: t.Sequence[ObservedServer],
     servers: t.Sequence[ObservedServer],
     absent: t.Mapping[str, str],

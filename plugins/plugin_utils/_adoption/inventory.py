@@ -20,8 +20,8 @@ from ...module_utils._core.model import Member, ObservedHost
 from ...module_utils._core.settings.surroundings import NETWORK, directives, without
 from ...module_utils._core.text import literal, printable, quoted
 from .._desired.unit import template
-from .standby import environment_after_switchover, name_serving_datacenter, standby_datacenter
-from .variables import Variables, defaults_of, own_member, variables_of
+from .standby import environment_after_switchover, name_primary_datacenter, standby_datacenter
+from .variables import Variables, own_member, role_defaults, server_variables
 
 # --- Variables that all hosts of a group have in common ---
 #
@@ -29,7 +29,7 @@ from .variables import Variables, defaults_of, own_member, variables_of
 # ``/etc/ssl/member-{{ inventory_hostname }}.pem``.
 
 # Variables that stay with the host even if the cluster has only one host, because added hosts will differ in them.
-_IDENTITY = ("ansible_host", "etcd_name", "etcd_address")
+_PER_HOST_VARIABLES = ("ansible_host", "etcd_name", "etcd_address")
 
 _BRACE = re.compile(r"[{}]")
 
@@ -51,7 +51,7 @@ def split(by_host: t.Mapping[str, Variables], expressions: Expressions) -> tuple
     rest: dict[str, Variables] = {host: {} for host in by_host}
     for name in dict.fromkeys(name for variables in by_host.values() for name in variables):
         values = {host: variables[name] for host, variables in by_host.items() if name in variables}
-        value = _shared(name, values, expressions) if len(values) == len(by_host) else None
+        value = _shared_value(name, values, expressions) if len(values) == len(by_host) else None
         if value is not None:
             shared[name] = value
         else:
@@ -60,14 +60,14 @@ def split(by_host: t.Mapping[str, Variables], expressions: Expressions) -> tuple
     return shared, rest
 
 
-def _shared(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
+def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
     """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none."""
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
         settings = t.cast("t.Mapping[str, Variables]", values)
         shared, rest = split(settings, expressions)
         return None if any(rest.values()) else shared
-    if len(values) == 1 and name in _IDENTITY:
+    if len(values) == 1 and name in _PER_HOST_VARIABLES:
         return None
     # Even with a single member, URLs use an expression for the address, so that added hosts get their own URLs.
     if all(value == first for value in values.values()) and (len(values) > 1 or not name.endswith("-urls")):
@@ -104,7 +104,7 @@ def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mappi
 GROUP = "etcd"
 _OTHER_GROUPS = ("all", "ungrouped", GROUP, "dns", "etcd_discovery")
 _PLACEHOLDER = re.compile(r"{[\w.]+}")
-_LEAST_VOTERS = 3  # the smallest cluster that keeps its quorum while a voter restarts
+_MIN_VOTERS_WITHOUT_DOWNTIME = 3  # the smallest cluster that keeps its quorum while a voter restarts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -166,9 +166,11 @@ def describe(
         service = clusters[0][0].observed.service.name
         is_second = clusters[0][0].others and {server.observed.service.name for server in clusters[0]} == {service}
         name: Variables = {"etcd_cluster_name": service} if service != "etcd" and is_second else {}
-        return (_group(GROUP, clusters[0], name, user),)
+        return (_build_group(GROUP, clusters[0], name, user),)
     group_names = _names_of_clusters(clusters, groups)
-    return tuple(_group(name, hosts, {"etcd_cluster_name": name}, user) for name, hosts in zip(group_names, clusters))
+    return tuple(
+        _build_group(name, hosts, {"etcd_cluster_name": name}, user) for name, hosts in zip(group_names, clusters)
+    )
 
 
 def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.Sequence[t.Sequence[ObservedServer]]:
@@ -208,16 +210,16 @@ def _names_of_clusters(
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
     """Return all role variables of one host of a cluster."""
     observed, member = server.observed, server.member
-    datacenter = standby_datacenter(observed) or name_serving_datacenter(other.observed for other in cluster)
+    datacenter = standby_datacenter(observed) or name_primary_datacenter(other.observed for other in cluster)
     voter = next((other for other in cluster if not standby_datacenter(other.observed)), None)
     environment = None
     if voter is not None and standby_datacenter(observed):
         environment = environment_after_switchover(observed, member, voter.observed, voter.member)
-    variables = variables_of(observed, member, server.host, datacenter=datacenter, settings_from=environment)
+    variables = server_variables(observed, member, server.host, datacenter=datacenter, settings_from=environment)
     return {**variables, **server.credentials}
 
 
-def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
+def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
     """Build the inventory group for one cluster, omitting defaults and moving shared values into group variables.
 
     :param first: group variables that are written first and take precedence, such as the cluster's name.
@@ -231,9 +233,9 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
         if variable in described[server.host] and str(value) != str(described[server.host][variable])
     }
     needed = {server.host: _without_defaults(server, described[server.host], overridden) for server in hosts}
-    words = _words(hosts)
+    words = _template_variables(hosts)
     settings = {host: {"etcd_settings": variables.pop("etcd_settings", {})} for host, variables in needed.items()}
-    shared_settings, own_settings = split(settings, {**_addresses(hosts, described), **words})
+    shared_settings, own_settings = split(settings, {**_address_variable(hosts, described), **words})
     if "{{ etcd_address }}" in str(shared_settings):
         needed = {
             host: {"etcd_address": described[host]["etcd_address"], **variables} for host, variables in needed.items()
@@ -242,7 +244,7 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
     connection, own_connection = split({server.host: dict(server.connection) for server in hosts}, {})
     login: Variables = {"etcd_auth_user": user} if user not in ("", "root") else {}
     voters = [server for server in hosts if not server.member.is_learner]
-    downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _LEAST_VOTERS else {}
+    downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _MIN_VOTERS_WITHOUT_DOWNTIME else {}
     by_host = {
         host: {**own_connection[host], **own[host], **(own_settings[host] if any(own_settings[host].values()) else {})}
         for host in needed
@@ -260,7 +262,7 @@ def _group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user:
 
 def _without_defaults(server: ObservedServer, described: Variables, overridden: t.Collection[str]) -> Variables:
     """Drop the variables that equal the role's defaults, except for ``etcd_settings`` and the ``overridden`` names."""
-    defaults = defaults_of(server.observed, described, server.host)
+    defaults = role_defaults(server.observed, described, server.host)
     return {
         name: value
         for name, value in described.items()
@@ -268,7 +270,7 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
     }
 
 
-def _words(hosts: t.Sequence[ObservedServer]) -> Expressions:
+def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
     """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host."""
     words = {"inventory_hostname": {server.host: server.host for server in hosts}}
     if any("." in server.host and ip_of(server.host) is None for server in hosts):
@@ -278,10 +280,10 @@ def _words(hosts: t.Sequence[ObservedServer]) -> Expressions:
     return words
 
 
-def _addresses(hosts: t.Sequence[ObservedServer], described: t.Mapping[str, Variables]) -> Expressions:
+def _address_variable(hosts: t.Sequence[ObservedServer], described: t.Mapping[str, Variables]) -> Expressions:
     """Return ``etcd_address`` as a further template variable, unless an Ansible variable already has these values."""
     addresses = {host: str(variables["etcd_address"]) for host, variables in described.items()}
-    return {} if addresses in _words(hosts).values() else {"etcd_address": addresses}
+    return {} if addresses in _template_variables(hosts).values() else {"etcd_address": addresses}
 
 
 def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
@@ -295,7 +297,7 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
         secrets.append("etcd_auth_password")
     if secrets:
         yield f"Not copied: {', '.join(secrets)}. Encrypt with ansible-vault, and put into group_vars/{GROUP}.yml."
-    serving = name_serving_datacenter(server.observed for server in hosts)
+    serving = name_primary_datacenter(server.observed for server in hosts)
     if serving:
         yield (
             f"The members that serve do not record the name of their data center. Here it is called {serving}. You can "
@@ -329,7 +331,7 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
 # --- Rendering the inventory as YAML ---
 
 _HEAD = "# Made by quorum.etcd.adopt from the running servers. Variables that are not here have their defaults.\n---\n"
-_WIDTH = 110
+_MAX_LINE_COLUMNS = 110
 
 
 def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
@@ -340,7 +342,7 @@ def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
     else:
         lines.append("  children:")
         for group in groups:
-            lines += [f"    {_scalar(group.name)}:", *_group_lines(group, " " * 6)]
+            lines += [f"    {_render_scalar(group.name)}:", *_group_lines(group, " " * 6)]
     return _HEAD + "\n".join(lines) + "\n"
 
 
@@ -363,37 +365,38 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
     """Render the ``hosts`` and ``vars`` sections of a group as YAML lines, with its remarks as comments."""
     lines = [f"{indent}hosts:"]
     for host, variables in group.hosts.items():
-        lines += _entry(_scalar(host), variables, f"{indent}  ", in_one_line=True)
+        lines += _render_entry(_render_scalar(host), variables, f"{indent}  ", in_one_line=True)
     if group.variables or group.remarks:
         lines.append(f"{indent}vars:" if group.variables else f"{indent}vars: {{}}")
         for remark in group.remarks:
             begin = f"{indent}  # "
-            lines += textwrap.wrap(printable(remark), _WIDTH, initial_indent=begin, subsequent_indent=begin)
+            lines += textwrap.wrap(printable(remark), _MAX_LINE_COLUMNS, initial_indent=begin, subsequent_indent=begin)
         for name, value in group.variables.items():
-            lines += _entry(name, value, f"{indent}  ")
+            lines += _render_entry(name, value, f"{indent}  ")
     return lines
 
 
-def _entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
+def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
     """Render a key and its value as YAML lines.
 
     :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line.
     """
     if not isinstance(value, dict):
-        return [f"{indent}{key}: {_scalar(value)}"]
+        return [f"{indent}{key}: {_render_scalar(value)}"]
     if not value:
         return [f"{indent}{key}:" if in_one_line else f"{indent}{key}: {{}}"]
     if in_one_line and not any(isinstance(item, dict) for item in value.values()):
-        line = f"{indent}{key}: {{{', '.join(f'{name}: {_scalar(item, flow=True)}' for name, item in value.items())}}}"
-        if len(line) <= _WIDTH:
+        items = ", ".join(f"{name}: {_render_scalar(item, flow=True)}" for name, item in value.items())
+        line = f"{indent}{key}: {{{items}}}"
+        if len(line) <= _MAX_LINE_COLUMNS:
             return [line]
     lines = [f"{indent}{key}:"]
     for name, item in t.cast("dict[str, t.Any]", value).items():
-        lines += _entry(name, item, f"{indent}  ")
+        lines += _render_entry(name, item, f"{indent}  ")
     return lines
 
 
-def _scalar(value: object, *, flow: bool = False) -> str:
+def _render_scalar(value: object, *, flow: bool = False) -> str:
     """Render a scalar or a list as YAML on one line.
 
     A ``Template`` is quoted. Any other string with braces is written so that Ansible does not evaluate it.
@@ -405,7 +408,7 @@ def _scalar(value: object, *, flow: bool = False) -> str:
     if isinstance(value, str) and ("{" in value or not value.isprintable()):
         return literal(value)
     if isinstance(value, list):
-        return f"[{', '.join(_scalar(item, flow=True) for item in value)}]"
+        return f"[{', '.join(_render_scalar(item, flow=True) for item in value)}]"
     if isinstance(value, str):
         value = "".join(value)  # PyYAML rejects the subclasses of str with which ansible-core tags its values
     container = [value] if flow else value

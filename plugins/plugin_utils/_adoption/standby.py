@@ -12,10 +12,10 @@ import urllib.parse
 from ...module_utils._core.address import bracketed, host_of
 from ...module_utils._core.model import Member, ObservedHost
 from .._desired.datacenters import STANDS_BY
-from .._desired.variables import MOST_LEARNERS
+from .._desired.variables import MAX_LEARNERS
 
 _LISTEN_CLIENTS, _QUOTA = "ETCD_LISTEN_CLIENT_URLS", "ETCD_QUOTA_BACKEND_BYTES"
-_SERVING_NAMES = ("main", "other")
+_PRIMARY_NAMES = ("main", "other")
 
 
 def standby_datacenter(observed: ObservedHost) -> str:
@@ -25,16 +25,16 @@ def standby_datacenter(observed: ObservedHost) -> str:
 
 def allows_standby_members(observed: ObservedHost) -> bool:
     """Return whether a server has the ``max-learners`` value that the collection sets for two data centers."""
-    return observed.running.get("ETCD_MAX_LEARNERS") == str(MOST_LEARNERS)
+    return observed.running.get("ETCD_MAX_LEARNERS") == str(MAX_LEARNERS)
 
 
-def name_serving_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
+def name_primary_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
     """Choose a name for the primary data center, ``main`` or ``other``, or return an empty string without standbys.
 
     A name must be invented because only standby members record the name of their data center.
     """
     taken = set(filter(None, map(standby_datacenter, cluster)))
-    return next((name for name in _SERVING_NAMES if name not in taken), _SERVING_NAMES[0]) if taken else ""
+    return next((name for name in _PRIMARY_NAMES if name not in taken), _PRIMARY_NAMES[0]) if taken else ""
 
 
 def environment_after_switchover(

@@ -22,7 +22,7 @@ from ...module_utils._core.settings.container_mappings import volume_of
 from ...module_utils._core.version import Version
 from .._desired.member import unset_address
 from .._desired.setting_checks import INTEGER, OWNED
-from .._desired.settings import environment_variable, in_effect, names, setting, text_of, with_unit
+from .._desired.settings import environment_variable, format_nanoseconds, format_value, in_effect, names, setting
 from .._desired.tls import OWN_SETTINGS, is_managed
 from .._desired.variables import Connections, MemberSpec, own_settings
 from .._planner.adoption import has_to_move, separate_config_dir
@@ -30,8 +30,8 @@ from .._planner.adoption import has_to_move, separate_config_dir
 Variables = t.Dict[str, object]
 
 CLIENT_PORT, PEER_PORT = 2379, 2380
-_CLIENTS, _PEERS = "http://localhost:2379", "http://localhost:2380"  # etcd's defaults
-# Settings that have their own variable, in addition to the settings in OWNED.
+_DEFAULT_CLIENT_URL, _DEFAULT_PEER_URL = "http://localhost:2379", "http://localhost:2380"  # etcd's defaults
+# Settings that have their own variable, in addition to the settings that users cannot set.
 _VARIABLES = ("data-dir",)
 
 
@@ -43,7 +43,7 @@ def own_member(observed: ObservedHost) -> Member | None:
     return next((member for member in local.members or () if member.id == local.status.member_id), None)
 
 
-def variables_of(
+def server_variables(
     observed: ObservedHost,
     member: Member,
     host: str,
@@ -57,10 +57,10 @@ def variables_of(
     """
     environment = dict(settings_from or observed.running)
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
-    address, peer_port = _address_of(observed, member)
-    advertised = environment.get("ETCD_ADVERTISE_CLIENT_URLS") or _CLIENTS
-    environment["ETCD_ADVERTISE_CLIENT_URLS"] = _usable(advertised, address, alone=_is_alone(observed))
-    _listens_on, client_port = _socket(environment.get("ETCD_LISTEN_CLIENT_URLS", ""), CLIENT_PORT)
+    address, peer_port = _peer_address_and_port(observed, member)
+    advertised = environment.get("ETCD_ADVERTISE_CLIENT_URLS") or _DEFAULT_CLIENT_URL
+    environment["ETCD_ADVERTISE_CLIENT_URLS"] = _reachable_client_urls(advertised, address, alone=_is_alone(observed))
+    _listens_on, client_port = _first_host_and_port(environment.get("ETCD_LISTEN_CLIENT_URLS", ""), CLIENT_PORT)
     spec = MemberSpec(
         host=host,
         cluster="",
@@ -89,12 +89,12 @@ def variables_of(
         "etcd_client_port": client_port,
         "etcd_peer_port": peer_port,
         "etcd_service": spec.service,
-        **_fixed(observed),
+        **_usually_unset_variables(observed),
         "etcd_config_dir": _config_dir(observed),
         "etcd_install": "package" if observed.process is not None and observed.process.package else "release",
         "etcd_user": owner.owner if owner is not None else "etcd",
-        "etcd_group": _group_of(owner) if owner is not None else "etcd",
-        **_directories(observed),
+        "etcd_group": _service_group(owner) if owner is not None else "etcd",
+        **_data_dir_variables(observed),
         "etcd_settings": settings,
     }
 
@@ -110,20 +110,20 @@ def _log_outputs_on_host(outputs: str, service: str) -> str:
     )
 
 
-def _address_of(observed: ObservedHost, member: Member) -> tuple[str, int]:
+def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str, int]:
     """Return the address and the port at which peers reach a member, from its first peer URL.
 
     If that URL has an unusable address such as ``0.0.0.0``, return the host's default address instead, or ``127.0.0.1``
     if the server listens on loopback.
     """
-    address, port = _socket(member.peer_urls[0], PEER_PORT)
+    address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
     if not unreachable(address, alone=True):
         return address, port
-    listens_on = _socket(observed.running.get("ETCD_LISTEN_PEER_URLS") or _PEERS, PEER_PORT)[0]
+    listens_on = _first_host_and_port(observed.running.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL, PEER_PORT)[0]
     return "127.0.0.1" if is_loopback(listens_on) else unset_address(observed), port
 
 
-def _directories(observed: ObservedHost) -> Variables:
+def _data_dir_variables(observed: ObservedHost) -> Variables:
     """Return the variables ``etcd_data_dir`` and ``etcd_former_data_dir`` for a server.
 
     Data that cannot stay in its directory moves to ``/var/lib/SERVICE``. For a container, the current directory is then
@@ -141,21 +141,21 @@ def _is_alone(observed: ObservedHost) -> bool:
     return observed.local is not None and len(observed.local.members or ()) == 1
 
 
-def _usable(urls: str, address: str, *, alone: bool) -> str:
+def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
     """Return comma-separated client URLs in which each host that clients cannot reach is replaced by ``address``.
 
     :param alone: whether the cluster has a single member, which allows loopback addresses.
     """
     usable = []
     for url in map(str.strip, urls.split(",")):
-        (host, port), scheme = _socket(url, CLIENT_PORT), url.partition("://")[0]
+        (host, port), scheme = _first_host_and_port(url, CLIENT_PORT), url.partition("://")[0]
         is_useless = scheme in ("http", "https") and unreachable(host, alone=alone)
         usable.append(f"{scheme}://{bracketed(address)}:{port}" if is_useless else url)
     return ",".join(dict.fromkeys(usable))
 
 
-def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Variables:
-    """Return the role's default for each variable that ``variables_of`` describes, for this host."""
+def role_defaults(observed: ObservedHost, variables: Variables, host: str) -> Variables:
+    """Return the role's default for each variable that ``server_variables`` describes, for this host."""
     return {
         "etcd_name": host,
         "etcd_address": unset_address(observed),
@@ -164,7 +164,7 @@ def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Vari
         "etcd_client_port": CLIENT_PORT,
         "etcd_peer_port": PEER_PORT,
         "etcd_service": "etcd",
-        **_fixed(observed),
+        **_usually_unset_variables(observed),
         "etcd_install": "release",
         "etcd_user": "etcd",
         "etcd_group": variables["etcd_user"],
@@ -174,7 +174,7 @@ def defaults_of(observed: ObservedHost, variables: Variables, host: str) -> Vari
     }
 
 
-def _group_of(directory: ObservedPath) -> str:
+def _service_group(directory: ObservedPath) -> str:
     """Return the value for ``etcd_group``: the data directory's group, or else the name of the directory's owner.
 
     The group ``root`` or a group without a name is ignored. It is accidental, because only the owner can use the
@@ -183,7 +183,7 @@ def _group_of(directory: ObservedPath) -> str:
     return directory.owner if directory.group == "root" or directory.group.isdigit() else directory.group
 
 
-def _fixed(observed: ObservedHost) -> Variables:
+def _usually_unset_variables(observed: ObservedHost) -> Variables:
     """Return the variables that normally keep their defaults, and are only written if another file overrides them."""
     return {
         "etcd_cluster_name": "etcd",
@@ -200,7 +200,7 @@ def _config_dir(observed: ObservedHost) -> str:
     return separate_config_dir(service) if observed.files.unmanaged else f"/etc/{service}"
 
 
-def _socket(urls: str, port: int) -> tuple[str, int]:
+def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
     """Return the host and the port of the first of some comma-separated URLs. ``port`` is the default port."""
     with contextlib.suppress(ValueError):
         parts = urllib.parse.urlsplit(urls.partition(",")[0].strip())
@@ -215,11 +215,11 @@ def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[
     """
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
-    urls = environment.get("ETCD_LISTEN_PEER_URLS") or _PEERS
-    listens_on = _socket(urls.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
+    urls = environment.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL
+    listens_on = _first_host_and_port(urls.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
     addresses = dict.fromkeys(["", *([listens_on] if ip_of(listens_on) is not None else [])])
     described = [
-        (candidate, _further_settings(candidate, environment))
+        (candidate, _differing_settings(candidate, environment))
         for candidate in (dataclasses.replace(spec, listen_address=address) for address in addresses)
     ]
     return min(described, key=lambda pair: len(pair[1]))
@@ -232,24 +232,24 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
     return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
 
 
-def _further_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
+def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
     """Return the settings whose effective values in the environment differ from what the role derives from the spec."""
     version = Version.parse(spec.version)
     own = own_settings(spec)
     certificates = [name for name in OWN_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []
     settings: Variables = {}
-    # The TLS and URL settings come last, in the order of OWN_SETTINGS.
+    # The TLS and URL settings come last, in a fixed order.
     for name in sorted(names(version), key=lambda name: OWN_SETTINGS.index(name) if name in OWN_SETTINGS else -1):
         if name in OWNED or name in _VARIABLES or name in certificates or name.startswith("discovery"):
             continue
         present = environment.get(environment_variable(name), "")
         value = in_effect(name, present, version)
-        if value != in_effect(name, text_of(name, own[name]) if name in own else None, version):
-            settings[name] = _typed(name, present.strip() or value, value)
+        if value != in_effect(name, format_value(name, own[name]) if name in own else None, version):
+            settings[name] = _to_yaml_value(name, present.strip() or value, value)
     return settings
 
 
-def _typed(name: str, text: str, in_one_spelling: str) -> object:
+def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
     """Convert a setting's string value to what belongs in YAML: a boolean, an integer, or a duration with a unit.
 
     Other values stay strings.
@@ -261,5 +261,5 @@ def _typed(name: str, text: str, in_one_spelling: str) -> object:
     if kind == "bool":
         return in_one_spelling == "true"
     if kind == "duration" and text.isdigit():
-        return with_unit(int(text))
+        return format_nanoseconds(int(text))
     return int(text) if kind in ("int", "uint", "string") and INTEGER.match(text) else text

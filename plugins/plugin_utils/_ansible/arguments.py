@@ -26,9 +26,9 @@ from .task_variables import TaskVariables, templates_behind, variables_behind
 
 VERSION = "etcd_version"
 
-_SHOWN = 60
+_MAX_SHOWN_CHARACTERS = 60
 # Additional checks, by role. The variables of the other roles are checked by the planner and the modules.
-_RULES = {"proxy": proxy_errors}
+_CHECKS_BY_ROLE = {"proxy": proxy_errors}
 # Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects
 # dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities)\Z")
@@ -84,7 +84,7 @@ class ValidatingAction(Action):
                 unclear.append(error)
         result.update({"warnings": comments} if comments else {})
         errors = problems(spec, values)
-        check = _RULES.get(os.path.basename(variables["role_path"]))
+        check = _CHECKS_BY_ROLE.get(os.path.basename(variables["role_path"]))
         if check and not errors and not unclear:
             errors = check(values)
         if errors:
@@ -114,7 +114,7 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
         except ValueError as error:
             del values[name]
             text = str(value)
-            shown = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
+            shown = text if len(text) <= _MAX_SHOWN_CHARACTERS else text[:_MAX_SHOWN_CHARACTERS] + "…"
             errors.append(f"{name} is {error}" + ("" if _SECRET.search(name) else f": {shown}"))
     return [
         *errors,

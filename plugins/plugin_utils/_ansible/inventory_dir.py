@@ -30,7 +30,7 @@ HIDDEN = ".etcd"
 # itself.
 _MOVE_LOCK = ".move.lock"
 _IGNORED_IN_GIT = ("*.db", "*.db.json", "*.db.ids", ".quorum.etcd-*")
-_FORMER = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)", re.DOTALL)
+_LEGACY_PATH = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)", re.DOTALL)
 
 
 def existing(path: str) -> str:
@@ -38,21 +38,21 @@ def existing(path: str) -> str:
 
     ``path`` is checked twice, because another run may move the directory to its hidden name between the checks.
     """
-    other = _other(path)
+    other = _counterpart_path(path)
     return next((candidate for candidate in (path, other, path) if os.path.exists(candidate)), path)
 
 
 @contextlib.contextmanager
-def unmoved(path: str) -> t.Iterator[str]:
-    """Yield the result of ``existing(path)``, and keep other runs from moving the directory during the context.
+def locked_against_move(path: str) -> t.Iterator[str]:
+    """Yield the existing hidden or legacy path, and keep other runs from moving the directory during the context.
 
     Only a directory at its legacy path can be moved, so only that directory is locked.
     """
     with contextlib.ExitStack() as stack:
-        if _inventory_of(path):
+        if _inventory_directory(path):
             # If the lock cannot be created, the legacy directory does not exist, or this user cannot move it either.
             with contextlib.suppress(OSError):
-                stack.enter_context(held(os.path.join(_other(path), _MOVE_LOCK)))
+                stack.enter_context(held(os.path.join(_counterpart_path(path), _MOVE_LOCK)))
         yield existing(path)
 
 
@@ -87,8 +87,8 @@ def shared(paths: t.Sequence[str]) -> str:
     Return the first of the paths that exists, or else the first path. Return an empty string unless all paths are the
     same directory below their ``.etcd``.
     """
-    names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_of(path)}
-    if len(names) != 1 or not all(map(_inventory_of, paths)):
+    names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_directory(path)}
+    if len(names) != 1 or not all(map(_inventory_directory, paths)):
         return ""
     return next((path for path in paths if os.path.exists(existing(path))), paths[0])
 
@@ -111,8 +111,10 @@ def keep_out(
     """
     notes, warnings = [], []
     for path, variable in paths.items():
-        former = _other(path) if _inventory_of(path) else path
-        if not is_read(former, sources) or (former != path and not os.path.isdir(os.path.dirname(former))):
+        former = _counterpart_path(path) if _inventory_directory(path) else path
+        if not is_parsed_as_inventory(former, sources) or (
+            former != path and not os.path.isdir(os.path.dirname(former))
+        ):
             continue
         problem = f"Ansible reads {former} as an inventory"
         if former == path:
@@ -127,7 +129,7 @@ def keep_out(
     return notes, warnings
 
 
-def is_read(path: str, sources: t.Iterable[str]) -> bool:
+def is_parsed_as_inventory(path: str, sources: t.Iterable[str]) -> bool:
     """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``."""
     for source in map(os.path.abspath, filter(os.path.isdir, sources)):
         below = os.path.relpath(os.path.abspath(path), source).split(os.sep)
@@ -159,15 +161,15 @@ def _move(former: str, path: str) -> bool:
     return moves
 
 
-def _other(path: str) -> str:
+def _counterpart_path(path: str) -> str:
     """Convert a hidden path to its legacy path, or the reverse. Any other path is returned unchanged."""
-    inventory = _inventory_of(path)
+    inventory = _inventory_directory(path)
     if inventory:
         return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :])
-    former = _FORMER.fullmatch(path)
+    former = _LEGACY_PATH.fullmatch(path)
     return f"{former['inventory']}{HIDDEN}/{former['name']}" if former else path
 
 
-def _inventory_of(path: str) -> str:
+def _inventory_directory(path: str) -> str:
     """Return the part of a path before ``/.etcd/``, or an empty string if the path has no such component."""
     return path.rpartition(f"/{HIDDEN}/")[0]

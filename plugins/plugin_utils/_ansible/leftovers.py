@@ -31,6 +31,6 @@ def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
             continue
 
 
-def abandoned_at(pattern: str) -> t.Iterator[str]:
+def find_abandoned(pattern: str) -> t.Iterator[str]:
     """Yield the local paths that match the glob ``pattern`` followed by the mark of a process that has ended."""
     return abandoned(glob.glob(f"{pattern}{glob.escape(MARK)}*"))

@@ -55,7 +55,7 @@ def allowed_keys(module: str) -> frozenset[str]:
 
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
     """Return only the documented keys of a module's result, with a warning added if other keys were dropped."""
-    result = _keep(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
+    result = _filter_keys(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:
         result["needs"] = _needed_release(result["needs"])
     return result
@@ -63,10 +63,10 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
 
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
     """Return the result of the module ``setup`` without the facts that could override variables."""
-    return _keep(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
+    return _filter_keys(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
 
 
-def _keep(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
+def _filter_keys(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
     """Return a copy of a module's result with only the allowed ``keys``, and the facts that ``is_fact`` accepts.
 
     A warning names everything that was dropped. Control characters in ``msg``, ``warnings`` and ``diff`` are escaped.

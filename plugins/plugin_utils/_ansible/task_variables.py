@@ -34,7 +34,7 @@ from .compat import (
 _WORD = re.compile(r"[A-Za-z_]\w*")
 # With these words, a template may read variables that it does not name, or give a different value each time.
 # ``hostvars`` is not listed, because it does not reflect the changes that an action makes to its task's variables.
-_UNSTEADY = frozenset({"vars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
+_VOLATILE_WORDS = frozenset({"vars", "varnames", "lookup", "query", "q", "now", "random", "shuffle"})
 # The beginning of a call of a lookup that reads no variables, and that gives the same result for the same arguments.
 _SELF_CONTAINED_LOOKUP = re.compile(
     r"""\b(?:lookup|query|q)\(\s*(['"])(?:ansible\.builtin\.)?(?:env|file|unvault)\1\s*,"""
@@ -79,8 +79,8 @@ class TaskVariables(t.Mapping[str, t.Any]):
     def changed(self, changes: t.Mapping[str, t.Any]) -> TaskVariables:
         """Return a copy with these variables overridden. Cached values are kept unless they may depend on a change."""
         raw = {**self.raw, **changes}
-        reasons = _UNSTEADY.union(changes)
-        kept = {name: value for name, value in self._values.items() if not _reads(name, raw, reasons)}
+        reasons = _VOLATILE_WORDS.union(changes)
+        kept = {name: value for name, value in self._values.items() if not _depends_on(name, raw, reasons)}
         return TaskVariables(self._templar, raw, self._conditions, kept)
 
     @property
@@ -94,17 +94,17 @@ class TaskVariables(t.Mapping[str, t.Any]):
         A condition that fails to evaluate, or that uses undefined variables, ``ansible_*`` variables or the role's
         private variables, does not count as false.
         """
-        needed = _needed_by(f"{{{{ 1 if {condition} else '' }}}}")
+        needed = _variables_in_template(f"{{{{ 1 if {condition} else '' }}}}")
         if needed <= self.raw.keys() and not any(name.startswith(("ansible_", "__etcd")) for name in needed):
             with contextlib.suppress(AnsibleError):
                 return not evaluate_condition(self._templar, condition)
         return False
 
 
-def _reads(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
+def _depends_on(name: str, variables: t.Mapping[str, t.Any], reasons: t.AbstractSet[str]) -> bool:
     """Return whether a variable is in ``reasons``, or its templates use such a word, directly or indirectly."""
     return name in reasons or any(
-        not reasons.isdisjoint(words_of(template)) for template in templates_behind([name], variables)
+        not reasons.isdisjoint(template_words(template)) for template in templates_behind([name], variables)
     )
 
 
@@ -116,30 +116,30 @@ def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -
         if name not in seen and name in variables:
             seen.add(name)
             yield name
-            for template in templates_in(variables[name]):
-                waiting += words_of(str(template))
+            for template in find_templates(variables[name]):
+                waiting += template_words(str(template))
 
 
 def templates_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield the templates that these variables use, directly or through other variables."""
     for name in variables_behind(names, variables):
-        yield from map(str, templates_in(variables[name]))
+        yield from map(str, find_templates(variables[name]))
 
 
 @functools.lru_cache(maxsize=None)
-def words_of(template: str) -> tuple[str, ...]:
+def template_words(template: str) -> tuple[str, ...]:
     """Return the words of a template, which include the names of its variables. Self-contained lookups are skipped."""
     return tuple(dict.fromkeys(_WORD.findall(_SELF_CONTAINED_LOOKUP.sub("", template))))
 
 
-def templates_in(value: t.Any) -> t.Iterator[str]:
+def find_templates(value: t.Any) -> t.Iterator[str]:
     """Yield all strings with Jinja syntax in a raw value, including in nested lists and dictionaries."""
     if isinstance(value, str):
         if "{{" in value or "{%" in value:
             yield value
     elif isinstance(value, (dict, list, tuple)):
         for item in value.values() if isinstance(value, dict) else value:
-            yield from templates_in(item)
+            yield from find_templates(item)
 
 
 def spec_of(
@@ -172,21 +172,21 @@ def value_of(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> d
     """Template a variable, and return ``{name: value}``, or an empty dictionary if it evaluates to ``omit``."""
     evaluated: dict[str, t.Any] = templar.template({name: variables[name]})
     # Before ansible-core 2.19, an omitted value is a string.
-    return _without(variables["omit"], evaluated) if "omit" in variables else evaluated
+    return _remove_omitted(variables["omit"], evaluated) if "omit" in variables else evaluated
 
 
-def _without(omitted: t.Any, value: t.Any) -> t.Any:
+def _remove_omitted(omitted: t.Any, value: t.Any) -> t.Any:
     """Recursively remove the ``omitted`` placeholder from lists and dictionaries, and decrypt vaulted strings."""
     if isinstance(value, dict):
-        return {key: _without(omitted, item) for key, item in value.items() if item != omitted}
+        return {key: _remove_omitted(omitted, item) for key, item in value.items() if item != omitted}
     if isinstance(value, list):
-        return [_without(omitted, item) for item in value if item != omitted]
+        return [_remove_omitted(omitted, item) for item in value if item != omitted]
     # Before ansible-core 2.19, vaulted values inside dictionaries and lists are not strings.
     return as_data(str(value)) if is_vaulted(value) else value
 
 
 @functools.lru_cache(maxsize=None)
-def _needed_by(template: str) -> frozenset[str]:
+def _variables_in_template(template: str) -> frozenset[str]:
     """Parse a template, and return the names of the variables that it reads directly."""
     return frozenset(meta.find_undeclared_variables(Environment(autoescape=True).parse(template)))
 

@@ -35,15 +35,15 @@ from .._desired.parse import TYPES
 from .action import Action, Result
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
-from .leftovers import MARK, abandoned, abandoned_at, mark_of
+from .leftovers import MARK, abandoned, find_abandoned, mark_of
 from .output import show
 
-_REPORT = 30.0  # how often a long operation shows its progress
+_PROGRESS_INTERVAL_SECONDS = 30.0  # how often a long operation shows its progress
 _SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
 _ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
 
 
-class _PlacingAction(Action):
+class _RemoteDirectoryAction(Action):
     """An action plugin that can create a temporary directory on the host."""
 
     @property
@@ -68,7 +68,7 @@ class _PlacingAction(Action):
             self._remote.run(f"rm -rf {' '.join(abandoned_directories)}")
 
 
-class TransferringAction(_PlacingAction):
+class TransferringAction(_RemoteDirectoryAction):
     """An action plugin whose modules take and return large files."""
 
     def _execute_with_files(
@@ -92,7 +92,7 @@ class TransferringAction(_PlacingAction):
             return {"changed": True, "msg": "depends on what check mode does not install"}
         join = os.path.join
         temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
-        for path in abandoned_at(join(glob.escape(os.path.dirname(temporary)), "*", "restore-*")):
+        for path in find_abandoned(join(glob.escape(os.path.dirname(temporary)), "*", "restore-*")):
             shutil.rmtree(path, ignore_errors=True)
         with self._place() as remote_directory:
             all_options = dict(options)
@@ -100,8 +100,8 @@ class TransferringAction(_PlacingAction):
                 size = os.path.getsize(path)
                 if self._free(remote_directory) < space_for(size):
                     return {"failed": True, "msg": str(no_space(path, remote_directory))}
-                with _telling(
-                    functools.partial(_read_until, path), f"copying {path}: {{}} of {size_text(size)} so far"
+                with _showing_progress(
+                    functools.partial(_read_offset, path), f"copying {path}: {{}} of {size_text(size)} so far"
                 ):
                     all_options[option] = self._remote.upload(path, remote_directory)
             self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
@@ -132,7 +132,7 @@ class TransferringAction(_PlacingAction):
                 raise Refused(f"The host offers the file {name!r}, which is not a snapshot. Nothing was copied.")
         os.makedirs(directory, mode=0o700, exist_ok=True)
         ignore_snapshots_in_git(directory)
-        for path in abandoned_at(os.path.join(glob.escape(directory), "")):
+        for path in find_abandoned(os.path.join(glob.escape(directory), "")):
             remove_whole(path)
         descriptions = {name: os.path.join(directory, f"{name.rpartition('.db')[0]}.db.json") for name in names}
         missing = [name for name in names if not os.path.exists(descriptions[name])]
@@ -143,7 +143,7 @@ class TransferringAction(_PlacingAction):
         try:
             for name in missing:
                 partial, target = os.path.join(private, name), os.path.join(directory, name)
-                with _telling(functools.partial(os.path.getsize, partial), f"copying {target}: {{}} so far"):
+                with _showing_progress(functools.partial(os.path.getsize, partial), f"copying {target}: {{}} so far"):
                     self._remote.download(os.path.join(remote_directory, name), partial)
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)
@@ -151,7 +151,7 @@ class TransferringAction(_PlacingAction):
             remove_whole(private)
 
 
-class CopyingAction(_PlacingAction):
+class CopyingAction(_RemoteDirectoryAction):
     """An action plugin that runs ``module``, and uploads a source from the controller when the module asks for it.
 
     See ``_install.desired`` for the module's side.
@@ -174,7 +174,7 @@ class CopyingAction(_PlacingAction):
                 position = _position_of_wanted(wanted, remaining)
                 next_source, remaining = remaining[position].rstrip("/"), remaining[position + 1 :]
                 names = _archive_names(wanted, options)
-                path = _file_of(urllib.parse.unquote(urllib.parse.urlsplit(next_source).path), names)
+                path = _find_file(urllib.parse.unquote(urllib.parse.urlsplit(next_source).path), names)
                 if path and self._task.check_mode:
                     return {"changed": True, "source": next_source}
                 if path:
@@ -192,7 +192,7 @@ class CopyingAction(_PlacingAction):
         began = time.monotonic()
         job: dict[str, str] = {}
         while True:
-            result = self.call(self.module, {**options, "return_after": _REPORT, **job}, variables)
+            result = self.call(self.module, {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, **job}, variables)
             if not result.get("waiting"):
                 return result
             job = {"job": result["job"]}
@@ -208,7 +208,7 @@ class CopyingAction(_PlacingAction):
 
 
 @contextlib.contextmanager
-def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
+def _showing_progress(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
     """Show the progress of a copy every 30 seconds from a background thread, for the duration of the context.
 
     :param size: returns the number of bytes copied so far.
@@ -217,7 +217,7 @@ def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
     is_over = threading.Event()
 
     def tell() -> None:
-        while not is_over.wait(_REPORT):
+        while not is_over.wait(_PROGRESS_INTERVAL_SECONDS):
             with contextlib.suppress(OSError):
                 show(text.replace("{}", size_text(size())))
 
@@ -230,7 +230,7 @@ def _telling(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
         teller.join()
 
 
-def _read_until(path: str) -> int:
+def _read_offset(path: str) -> int:
     """Return the highest offset at which this process or a descendant has a file open, or 0 if none has it open."""
     places = [place for pid in (os.getpid(), *below(os.getpid())) for place in glob.glob(f"/proc/{pid}/fd/*")]
     infos = [
@@ -266,6 +266,6 @@ def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]
     return [f"v{version}/{name}", name]
 
 
-def _file_of(path: str, names: t.Iterable[str]) -> str:
+def _find_file(path: str, names: t.Iterable[str]) -> str:
     """Return ``path`` if it is a file, or else the first of ``names`` that is a file in it, or an empty string."""
     return next(filter(os.path.isfile, [path, *(os.path.join(path, name) for name in names)]), "")

@@ -30,7 +30,7 @@ from ...module_utils._core.identity import Identity, known_ids
 from ...module_utils._core.model import decode, encode
 from ...module_utils._instance.tls.lock_file import locked_directory
 from ...module_utils._machine.files import list_directory, read_text, write_whole
-from .._ansible.inventory_dir import HIDDEN, existing, unmoved
+from .._ansible.inventory_dir import HIDDEN, existing, locked_against_move
 from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
     Directory,
@@ -43,15 +43,15 @@ from .ownership_evidence import (
     is_unsupported_claim,
 )
 
-OWNER = "cluster.json"
+OWNER_FILE = "cluster.json"
 
 
-def owner_of(directory: str) -> NamedCluster | None:
+def read_owner(directory: str) -> NamedCluster | None:
     """Return the recorded owner of a directory, or ``None`` if there is no record.
 
     :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
-    path = os.path.join(existing(directory), OWNER)
+    path = os.path.join(existing(directory), OWNER_FILE)
     text = read_text(path)
     try:
         return decode(NamedCluster, json.loads(text)) if text else None
@@ -64,7 +64,7 @@ def read_directory(path: str) -> Directory:
 
     :raises InvalidInput: the record is damaged.
     """
-    owner = owner_of(path)
+    owner = read_owner(path)
     if owner is None:
         endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
         hosts = frozenset(host_of(url) for url in endpoints if url)
@@ -106,7 +106,7 @@ def own_directory(
         shares_ca = accepts(path) or (restores_old_snapshot and is_used(path))
         return free_directory(path), path if shares_ca else ""
     if choice.evidence.verdict is Verdict.UNKNOWN and asks:
-        raise _undecided(cluster, choice.directory.path, choice.directory.owner, free_directory(path))
+        raise _uncertain_owner_error(cluster, choice.directory.path, choice.directory.owner, free_directory(path))
     return choice.directory.path, ""
 
 
@@ -144,7 +144,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 
     :raises InvalidInput: the path can mean several clusters.
     """
-    recorded = {sibling: owner_of(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
+    recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default(path, owner)}
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
@@ -174,7 +174,7 @@ def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: boo
     own = own_directory(own, cluster, asks=not reads)[0]
     if _is_only_reported(cluster, own):
         own = free_directory(path)
-    is_shared = reads and not os.path.exists(existing(own)) and (cluster.ids or owner_of(path) is None)
+    is_shared = reads and not os.path.exists(existing(own)) and (cluster.ids or read_owner(path) is None)
     return path if is_shared and not _is_only_reported(cluster, path) else own
 
 
@@ -202,17 +202,17 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     :param complete: whether all members were observed. If not, an existing record is left unchanged.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
     """
-    present = owner_of(path)
-    if not is_default(path, cluster) or (present and (not complete or _updated(cluster, present) == present)):
+    present = read_owner(path)
+    if not is_default(path, cluster) or (present and (not complete or _merge_record(cluster, present) == present)):
         return
-    with contextlib.suppress(OSError), _changing(path) as directory:
-        present = owner_of(directory)
+    with contextlib.suppress(OSError), _locked_for_change(path) as directory:
+        present = read_owner(directory)
         if compare_with_owner(cluster, read_directory(path)).verdict is Verdict.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
-        write_whole(os.path.join(directory, OWNER), text_of(_updated(cluster, present)), 0o644)
+        write_whole(os.path.join(directory, OWNER_FILE), render_owner(_merge_record(cluster, present)), 0o644)
 
 
-def give(path: str, cluster: NamedCluster) -> None:
+def assign_directory(path: str, cluster: NamedCluster) -> None:
     """Record the cluster as the owner of a default directory, even if the directory has another owner.
 
     Also delete the cluster's records from sibling directories. Do nothing if ``path`` is not a default directory.
@@ -222,21 +222,21 @@ def give(path: str, cluster: NamedCluster) -> None:
     for sibling in [read_directory(each) for each in _with_siblings(path)]:
         is_claimed = sibling.owner is not None and cluster.claims_to_be(sibling.owner)
         if sibling.path != path and is_claimed and count_ties(cluster, sibling):
-            with contextlib.suppress(OSError), _changing(sibling.path) as own:
-                os.unlink(os.path.join(own, OWNER))
-    present = owner_of(path)
+            with contextlib.suppress(OSError), _locked_for_change(sibling.path) as own:
+                os.unlink(os.path.join(own, OWNER_FILE))
+    present = read_owner(path)
     if present is None or not cluster.claims_to_be(present):
-        with contextlib.suppress(OSError), _changing(path) as directory:
-            write_whole(os.path.join(directory, OWNER), text_of(cluster), 0o644)
+        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
+            write_whole(os.path.join(directory, OWNER_FILE), render_owner(cluster), 0o644)
 
 
 @contextlib.contextmanager
-def _changing(path: str) -> t.Iterator[str]:
+def _locked_for_change(path: str) -> t.Iterator[str]:
     """Create a directory if needed, and yield its current path while it is locked against other runs.
 
     :raises OSError: the directory cannot be written.
     """
-    with unmoved(path) as directory:
+    with locked_against_move(path) as directory:
         os.makedirs(directory, mode=0o700, exist_ok=True)
         with locked_directory(directory):
             yield directory
@@ -249,7 +249,7 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
     if not is_default(path, cluster) or path == default:
         return
     # A host can report any ID, including the ID of the cluster that owns the default directory.
-    own_ids = set(cluster.ids).difference((owner_of(default) or NamedCluster()).ids)
+    own_ids = set(cluster.ids).difference((read_owner(default) or NamedCluster()).ids)
     for snapshot in snapshots(existing(default)):
         if snapshot.cluster_id in own_ids:
             target = os.path.join(path, os.path.basename(snapshot.path))
@@ -259,7 +259,7 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
             os.unlink(f"{snapshot.path}.json")
 
 
-def text_of(owner: NamedCluster) -> str:
+def render_owner(owner: NamedCluster) -> str:
     """Render the content of ``cluster.json``."""
     recorded = {name: value for name, value in encode(owner).items() if name != "configured"}
     return json.dumps(recorded, indent=1) + "\n"
@@ -272,7 +272,7 @@ def _with_siblings(path: str) -> list[str]:
     return [os.path.join(parent, each) for each in (name, *others)]
 
 
-def _updated(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
+def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
     """Return the cluster with the IDs and inventory files of the ``present`` record added.
 
     If there is no record, or the record belongs to a predecessor, return the cluster unchanged.
@@ -289,7 +289,9 @@ def is_default(path: str, cluster: NamedCluster) -> bool:
     return re.fullmatch(pattern, path, re.DOTALL) is not None
 
 
-def _undecided(cluster: NamedCluster, directory: str, owner: NamedCluster | None, free: str) -> InvalidInput:
+def _uncertain_owner_error(
+    cluster: NamedCluster, directory: str, owner: NamedCluster | None, free: str
+) -> InvalidInput:
     """Build the error that asks the user whether the CAs in ``directory`` belong to this cluster.
 
     :param free: an unused directory to suggest for new CAs.

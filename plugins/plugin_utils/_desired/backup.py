@@ -21,10 +21,10 @@ from .parse import is_off
 from .unit import is_temporary, unit_text
 from .variables import MemberSpec
 
-_HOUR, _DAY = 3600, 86400
-_LATEST = 600  # The longest delay of a cluster's snapshots after the start of a period.
+_HOUR_SECONDS, _DAY_SECONDS = 3600, 86400
+_MAX_OFFSET_SECONDS = 600  # The longest delay of a cluster's snapshots after the start of a period.
 # restic needs one variable from each of these groups.
-_REPOSITORY = (
+_RESTIC_REQUIRED_VARIABLES = (
     ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"),
     ("RESTIC_PASSWORD", "RESTIC_PASSWORD_FILE", "RESTIC_PASSWORD_COMMAND"),
 )
@@ -47,7 +47,7 @@ def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
     :param names: the names of the variables that are set. If there are no names, restic is not used and nothing is
         wrong.
     """
-    for needed in _REPOSITORY if names else ():
+    for needed in _RESTIC_REQUIRED_VARIABLES if names else ():
         if not set(needed).intersection(names):
             text = f"has no {needed[0]}, so nothing would be stored there."
             yield ValidationError("restic", text, f"Set {', '.join(needed[:-1])} or {needed[-1]}.")
@@ -87,35 +87,35 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
         yield ValidationError("dir", "is empty.", "Set it, for example to /var/backups/etcd.")
     elif is_temporary(directory):
         yield invalid("dir/hidden", directory=directory)
-    if not calendar(seconds_of(every)):
+    if not calendar_expression(seconds_of(every)):
         yield invalid("every", every=every)
     if not keep:
         yield ValidationError("keep", "is empty, so the disk would fill up.", "Set it, for example to 7d.")
 
 
-def calendar(every: int, offset: int = 0) -> str:
+def calendar_expression(every: int, offset: int = 0) -> str:
     """Return a systemd ``OnCalendar=`` expression that fires every ``every`` seconds, delayed by ``offset`` seconds.
 
     The expression uses UTC, so all hosts fire at the same time. Return an empty string unless the interval divides an
     hour, or is a number of hours that divides a day.
     """
     minutes, seconds = divmod(offset, 60)
-    if every < _HOUR and _HOUR % every == 0:
+    if every < _HOUR_SECONDS and _HOUR_SECONDS % every == 0:
         return f"*-*-* *:{minutes:02}/{every // 60}:{seconds:02} UTC"
-    if every == _DAY:
+    if every == _DAY_SECONDS:
         return f"*-*-* 00:{minutes:02}:{seconds:02} UTC"
-    if _HOUR <= every < _DAY and every % _HOUR == 0 and _DAY % every == 0:
-        return f"*-*-* 00/{every // _HOUR}:{minutes:02}:{seconds:02} UTC"
+    if _HOUR_SECONDS <= every < _DAY_SECONDS and every % _HOUR_SECONDS == 0 and _DAY_SECONDS % every == 0:
+        return f"*-*-* 00/{every // _HOUR_SECONDS}:{minutes:02}:{seconds:02} UTC"
     return ""
 
 
-def _offset(cluster: str, every: int) -> int:
+def _schedule_offset_seconds(cluster: str, every: int) -> int:
     """Return the seconds by which a cluster's snapshots are delayed, derived from a hash of the cluster's name.
 
     The delay keeps clusters that share a repository or a disk from starting at the same time. It is less than a quarter
     of the interval ``every``, and less than ten minutes.
     """
-    return int(hashlib.sha256(cluster.encode()).hexdigest(), 16) % min(every // 4, _LATEST)
+    return int(hashlib.sha256(cluster.encode()).hexdigest(), 16) % min(every // 4, _MAX_OFFSET_SECONDS)
 
 
 def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -146,9 +146,9 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
         log_every = 0 if is_off(options["log_every"]) else seconds_of(str(options["log_every"]))
     except ValueError:
         return {}
-    if not calendar(every):
+    if not calendar_expression(every):
         return {}
-    offset = _offset(str(options["cluster"]), every)
+    offset = _schedule_offset_seconds(str(options["cluster"]), every)
     names = {name: str(options[name]) for name in ("cluster", "service", "config_dir")}
     names["cluster"] = names["cluster"].replace("%", "%%")
     # The host tool expects strings, but YAML may have made a number of the cluster's name.
@@ -169,7 +169,7 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
         "config": json.dumps({**config, **numbers}, indent=1, sort_keys=True) + "\n",
         "environment": "# Managed by quorum.etcd\n" + render_quoted(secrets),
         "service": unit_text("backup.service", **names),
-        "timer": unit_text("backup.timer", calendar=calendar(every, offset), **names),
+        "timer": unit_text("backup.timer", calendar=calendar_expression(every, offset), **names),
     }
 
 
@@ -182,7 +182,7 @@ def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, s
     if repository.startswith(("/usr/", "/etc/")):
         writable.append(posixpath.dirname(repository))
     paths = " ".join(_quote(f"-{path}") for path in writable if path.startswith("/"))
-    uses_restic = any(name in environment for name in _REPOSITORY[0])
+    uses_restic = any(name in environment for name in _RESTIC_REQUIRED_VARIABLES[0])
     variant = "backup-restic.conf" if uses_restic else "backup-local.conf"
     return unit_text("backup-sandbox.conf", writable=paths) + unit_text(variant)
 

@@ -17,7 +17,7 @@ from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.version import Version
 from .errors import invalid
-from .variables import MOST_LEARNERS, MemberSpec, ObservedHosts, Specs
+from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
 
 STANDS_BY = "QUORUM_STANDS_BY"
 """The environment variable that marks a standby member.
@@ -25,17 +25,17 @@ STANDS_BY = "QUORUM_STANDS_BY"
 Its value is the member's data center. The marker decides the roles while no member list can be read.
 """
 
-_FIRST = Version(3, 6, 0)  # earlier releases allow a single learner
+_MIN_STANDBY_VERSION = Version(3, 6, 0)  # earlier releases allow a single learner
 
 
-def datacenters_of(specs: Specs) -> tuple[str, ...]:
+def datacenter_names(specs: Specs) -> tuple[str, ...]:
     """Return the distinct names of the members' data centers, in inventory order."""
     return tuple(dict.fromkeys(spec.datacenter for spec in specs if spec.datacenter))
 
 
 def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_datacenter`` of the members of one cluster."""
-    names = datacenters_of(specs)
+    names = datacenter_names(specs)
     unset = [spec.host for spec in specs if not spec.datacenter]
     if names and unset:
         yield invalid("etcd_datacenter/unset", hosts=", ".join(unset))
@@ -44,14 +44,14 @@ def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
     if len(names) > 1 and specs[0].bootstrap != "static":
         yield invalid("etcd_datacenter/bootstrap", bootstrap=specs[0].bootstrap)
     versions = [(spec.host, Version.parse_or_none(spec.version)) for spec in specs if spec.datacenter]
-    old = [f"{host}: {version}" for host, version in versions if version is not None and version < _FIRST]
+    old = [f"{host}: {version}" for host, version in versions if version is not None and version < _MIN_STANDBY_VERSION]
     if old:
         yield invalid("etcd_datacenter/version", versions=", ".join(old))
 
 
 def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
     """Return an error unless the hosts are in two data centers and ``etcd_switchover_to`` names one of the two."""
-    names = datacenters_of(specs)
+    names = datacenter_names(specs)
     if len(names) < 2:
         return (invalid("etcd_switchover_to/alone"),)
     if specs[0].switchover_to not in names:
@@ -61,7 +61,7 @@ def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
 
 def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
     """Return an error unless ``etcd_failover_to`` names the data center of at least one of these hosts."""
-    names, to = datacenters_of(specs), specs[0].failover_to
+    names, to = datacenter_names(specs), specs[0].failover_to
     return () if to in names else (invalid("etcd_failover_to", value=to, names=" or ".join(names) or "one of them"),)
 
 
@@ -72,7 +72,7 @@ def serving(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
     standby members. Without a quorum, the standby markers in the members' environments decide. In a new cluster, the
     first host's data center is the primary.
     """
-    names = datacenters_of(specs)
+    names = datacenter_names(specs)
     members = listed_members(observed.values(), with_quorum=True)
     if members:
         homes = {observed[spec.host].data.member_id: spec.datacenter for spec in specs}
@@ -97,10 +97,10 @@ def with_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) 
         or ``etcd_switchover_to``. If neither is set, it is the first data center with voters, or else the first data
         center of these hosts.
     """
-    names = datacenters_of(specs)
+    names = datacenter_names(specs)
     if not names:
         limits = [(host.environment or {}).get("ETCD_MAX_LEARNERS") for host in observed.values()]
-        return tuple(dataclasses.replace(spec, had_learners=str(MOST_LEARNERS) in limits) for spec in specs)
+        return tuple(dataclasses.replace(spec, had_learners=str(MAX_LEARNERS) in limits) for spec in specs)
     voting = serving(specs, observed)
     if changes:
         to = specs[0].failover_to or specs[0].switchover_to

@@ -18,9 +18,9 @@ from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from .errors import invalid
 from .parse import tls_mode, to_dict, to_list
-from .tls import NONE, OWN_SETTINGS, SCHEMES, TLS, environment_of
-from .validate_host import dns_faults
-from .variables import plain_name, served_addresses, str_list
+from .tls import NONE, OWN_SETTINGS, SCHEMES, TLS, server_environment
+from .validate_host import check_dns_variables
+from .variables import normalize_host_name, served_addresses, str_list
 
 Variables = t.Mapping[str, t.Any]
 
@@ -39,7 +39,7 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     for host, variables in hosts:
         if str(variables.get("etcd_bootstrap", "static")) != "dns":
             continue
-        wrong, domain, service_name, server = _server(host, variables)
+        wrong, domain, service_name, server = _read_server_entry(host, variables)
         errors += (dataclasses.replace(error, subject=f"{host}: {error.subject}") for error in wrong)
         servers_by_domain.setdefault((domain, service_name), []).append((variables, server))
     if errors:
@@ -49,14 +49,14 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
         {
             "domain": domain,
             "service_name": service_name,
-            **_tls([variables for variables, _server in members]),
+            **_tls_flags([variables for variables, _server in members]),
             "servers": [server for _variables, server in members],
         }
         for (domain, service_name), members in servers_by_domain.items()
     ]
 
 
-def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
+def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """Return whether the SRV records for peers (``tls``) and for clients (``client_tls``) are for https.
 
     If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
@@ -76,18 +76,18 @@ def _tls(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     peers = "https" if "https" in schemes("listen-peer-urls", ("http",) if mode == NONE else ("https",)) else "http"
     clients = "http" if "http" in schemes("advertise-client-urls", SCHEMES[mode]) else "https"
     return {
-        "tls": _served(running, "ETCD_LISTEN_PEER_URLS", peers) == "https",
-        "client_tls": _served(running, "ETCD_ADVERTISE_CLIENT_URLS", clients) == "https",
+        "tls": _majority_scheme(running, "ETCD_LISTEN_PEER_URLS", peers) == "https",
+        "client_tls": _majority_scheme(running, "ETCD_ADVERTISE_CLIENT_URLS", clients) == "https",
     }
 
 
 def _environment(variables: Variables) -> t.Mapping[str, str]:
     """Return the environment of a host's server, or an empty mapping if this run has observed no server there."""
     server = (variables.get(_OBSERVED) or {}).get("server")
-    return environment_of(decode(ObservedHost, server)) if server else {}
+    return server_environment(decode(ObservedHost, server)) if server else {}
 
 
-def _served(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
+def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
     """Return the scheme, http or https, that most running servers use in an environment variable.
 
     A tie goes to the ``desired`` scheme, including when no server runs.
@@ -111,18 +111,18 @@ def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
     return value if isinstance(value, dict) else to_dict(value)
 
 
-def _server(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
+def _read_server_entry(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
     """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
 
     The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``.
     """
     # Empty variables count as unset, as in the role.
-    domain = plain_name(str(variables.get("etcd_dns_domain") or ""))
+    domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))
     service_name = str(variables.get("etcd_dns_service_name") or "")
     name = str(variables.get("etcd_address") or f"{variables.get('etcd_name') or host}.{domain}")
     listed = variables.get("etcd_dns_addresses") or ()
     addresses = [str(address) for address in to_list(listed if isinstance(listed, (list, tuple)) else str(listed))]
-    errors = list(dns_faults(domain=domain, service_name=service_name, address=name, addresses=addresses))
+    errors = list(check_dns_variables(domain=domain, service_name=service_name, address=name, addresses=addresses))
     ports = {}
     for kind, default in (("peer_port", 2380), ("client_port", 2379)):
         text = str(variables.get(f"etcd_{kind}") or default)
@@ -139,5 +139,5 @@ def _server(host: str, variables: Variables) -> tuple[list[ValidationError], str
         except ValueError:
             errors.append(ValidationError(variable, f"{variables.get(variable)!r} is not {kind}."))
     reached_at = str(variables.get("ansible_host") or host)
-    server = {"name": plain_name(name), "addresses": list(served_addresses(addresses, reached_at)), **ports}
+    server = {"name": normalize_host_name(name), "addresses": list(served_addresses(addresses, reached_at)), **ports}
     return errors, domain, service_name, server

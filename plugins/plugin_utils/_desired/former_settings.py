@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ...module_utils._core.version import Version
-from .settings import GATE_OF, Settings, gates, in_range, names, setting, text_of
+from .settings import GATE_OF, Settings, format_value, gates, in_range, names, setting
 from .settings_table import CHOICES, REPLACED_BY
 
 _GATES = "feature-gates"
@@ -23,7 +23,7 @@ def settings_in(version: Version, settings: Settings) -> dict[str, object]:
     for name, value in settings.items():
         described = setting(name)
         if name == _GATES and value is not None:
-            named.update(_gates_in(version, text_of(name, value)))
+            named.update(_translate_feature_gates(version, format_value(name, value)))
         elif described is None or described.known(version):
             since, until = CHOICES.get(name, {}).get(str(value), ("", ""))
             if in_range(since, until, version):
@@ -34,7 +34,7 @@ def settings_in(version: Version, settings: Settings) -> dict[str, object]:
     return named
 
 
-def _gates_in(version: Version, text: str) -> dict[str, object]:
+def _translate_feature_gates(version: Version, text: str) -> dict[str, object]:
     """Translate a ``feature-gates`` value into settings for ``version``.
 
     The gates that the version knows stay in ``feature-gates``. Any other gate becomes the boolean setting that it has

@@ -20,9 +20,9 @@ from . import settings
 from .datacenters import STANDS_BY
 from .settings import environment_variable
 from .settings_table import NEWEST
-from .tls import environment_of
+from .tls import server_environment
 from .unit import unit_of
-from .variables import READS_NEWER_DATA, MemberSpec, peer_url, settings_of, str_list
+from .variables import READS_NEWER_DATA, MemberSpec, member_settings, peer_url, str_list
 
 # --- Defaults of ``etcd_version`` and ``etcd_address``, which must not change a running member ---
 
@@ -38,14 +38,14 @@ def unset_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
        host does not have belongs to a NAT.
     3. The address of the default route.
     """
-    kept = _kept_address(observed)
+    kept = _current_member_address(observed)
     if kept:
         return kept
     lasting = set(observed.system.addresses) - set(observed.system.temporary)
     return next((address for address in named if address in lasting), observed.system.default_address)
 
 
-def _kept_address(observed: ObservedHost) -> str:
+def _current_member_address(observed: ObservedHost) -> str:
     """Return the IP address in the member's peer URL, or an empty string if there is none that the host still has."""
     process, files = observed.process, observed.files
     environment = (process.environment if process is not None else None) or files.environment or {}
@@ -65,9 +65,9 @@ def joining_address(observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -
 
     :param cluster: all observed hosts of the cluster.
     """
-    if _kept_address(observed):
+    if _current_member_address(observed):
         return ""
-    members = [(_kept_address(host), host.system) for host in cluster if len(host.system.addresses) > 1]
+    members = [(_current_member_address(host), host.system) for host in cluster if len(host.system.addresses) > 1]
     by_default_route = [address == system.default_address for address, system in members if address]
     return observed.system.default_address if by_default_route and all(by_default_route) else ""
 
@@ -106,7 +106,7 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
 # --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---
 
 ACCEPTS_NEWER_DATA = Version(3, 4, 32)
-NEWER = (3, 5)
+DOWNGRADE_SOURCE_VERSION = (3, 5)
 
 
 def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
@@ -115,10 +115,10 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     The member keeps the setting for newer data after the downgrade, because removing it would need a restart.
     """
     version = Version.parse_or_none(spec.version)
-    if version is None or not ACCEPTS_NEWER_DATA <= version < NEWER or not observed.data.initialised:
+    if version is None or not ACCEPTS_NEWER_DATA <= version < DOWNGRADE_SOURCE_VERSION or not observed.data.initialised:
         return spec
-    has_setting = environment_of(observed).get(environment_variable(READS_NEWER_DATA)) == "true"
-    comes_from_newer = observed.version is not None and observed.version >= NEWER
+    has_setting = server_environment(observed).get(environment_variable(READS_NEWER_DATA)) == "true"
+    comes_from_newer = observed.version is not None and observed.version >= DOWNGRADE_SOURCE_VERSION
     return dataclasses.replace(spec, newer_data=has_setting or comes_from_newer)
 
 
@@ -127,7 +127,7 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
 
 def desired_member(spec: MemberSpec) -> Desired:
     """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec."""
-    merged = settings_of(spec)
+    merged = member_settings(spec)
     peer_urls = (peer_url(spec),)
     environment = settings.environment(merged)
     environment["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = ",".join(peer_urls)
@@ -153,7 +153,7 @@ def desired_member(spec: MemberSpec) -> Desired:
         discovery=spec.protocol if spec.bootstrap == "discovery" else "",
         registry=bool(spec.discovery_endpoints),
         managed_release=spec.managed_release,
-        first_start=_first_start(spec),
+        first_start=_dns_bootstrap_environment(spec),
     )
 
 
@@ -162,7 +162,7 @@ def desired_release(spec: MemberSpec) -> str:
     return str(ImageName.parse(spec.release)) if spec.contained else spec.release
 
 
-def _first_start(spec: MemberSpec) -> dict[str, str]:
+def _dns_bootstrap_environment(spec: MemberSpec) -> dict[str, str]:
     """Return the environment variables for a bootstrap by DNS, or an empty dictionary for any other bootstrap."""
     variables = {"ETCD_DISCOVERY_SRV": spec.dns_domain, "ETCD_DISCOVERY_SRV_NAME": spec.dns_service_name}
     return {name: text for name, text in variables.items() if text and spec.bootstrap == "dns"}

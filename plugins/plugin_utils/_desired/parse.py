@@ -13,7 +13,7 @@ import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._core.model import ValidationError
-from .variables import CONTAINERS, MemberSpec, plain_name
+from .variables import CONTAINERS, MemberSpec, normalize_host_name
 
 # --- Conversion of values, which may come from YAML, an INI file, ``-e`` or a vault ---
 
@@ -30,7 +30,7 @@ def to_list(value: t.Any) -> list[t.Any]:
         text = value.strip()
         if not text.startswith(("[", "- ")):
             return [item.strip() for item in text.split(",") if item.strip()]
-        value = _parsed(text)
+        value = _parse_yaml(text)
     if value is None or value is False:
         return []
     if not isinstance(value, (list, tuple)):
@@ -45,7 +45,7 @@ def to_dict(value: t.Any) -> dict[str, t.Any]:
 
     :raises ValueError: the value cannot be converted.
     """
-    value = _parsed(value) if isinstance(value, str) else value
+    value = _parse_yaml(value) if isinstance(value, str) else value
     if value is None or value is False:
         return {}
     if not isinstance(value, dict):
@@ -70,7 +70,7 @@ def is_off(value: t.Any) -> bool:
     return str(value).strip().lower() in ("", "0", "false", "no", "none", "off")
 
 
-def _parsed(text: str) -> t.Any:
+def _parse_yaml(text: str) -> t.Any:
     """Parse a string as YAML.
 
     :raises ValueError: the string is not valid YAML.
@@ -103,11 +103,11 @@ def read(
         if field.name not in _FIELD_READERS:
             continue
         image = field.name == "release" and variables.get("deployment") in CONTAINERS
-        variable = f"{host}: etcd_{'image' if image else _NAMES.get(field.name, field.name)}"
-        value = _unless_empty(field.name, variables.get(field.name))
+        variable = f"{host}: etcd_{'image' if image else _VARIABLE_NAMES.get(field.name, field.name)}"
+        value = _none_if_blank(field.name, variables.get(field.name))
         needed = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
         if needed and (value is None or value == ""):
-            errors.append(ValidationError(variable, "is empty.", _EMPTY.get(field.name, "")))
+            errors.append(ValidationError(variable, "is empty.", _REMEDIES_IF_EMPTY.get(field.name, "")))
         elif value is not None:
             reader = _FIELD_READERS[field.name]
             try:
@@ -117,11 +117,11 @@ def read(
     if errors:
         return None, tuple(errors)
     if values.get("bootstrap") == "dns":
-        values["address"] = plain_name(values["address"])
+        values["address"] = normalize_host_name(values["address"])
     return MemberSpec(host=host, machine=machine, **values), ()
 
 
-def _unless_empty(field: str, value: t.Any) -> t.Any:
+def _none_if_blank(field: str, value: t.Any) -> t.Any:
     """Return the value, or ``None`` if it is an empty string for a numeric or boolean field.
 
     An optional question of an AWX survey produces such empty strings.
@@ -136,7 +136,7 @@ def parsed(field: str, value: t.Any) -> t.Any:
     An invalid value is returned unchanged, so that ``read`` reports it later.
     """
     try:
-        value = _unless_empty(field, value)
+        value = _none_if_blank(field, value)
         converted = value if value is None else _FIELD_READERS[field].convert(value)
     except ValueError:
         return value
@@ -148,10 +148,10 @@ def variables_of_fields(computed: t.Mapping[str, str]) -> dict[str, str]:
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     """
-    return {field: computed.get(field, f"etcd_{_NAMES.get(field, field)}") for field in _FIELD_READERS}
+    return {field: computed.get(field, f"etcd_{_VARIABLE_NAMES.get(field, field)}") for field in _FIELD_READERS}
 
 
-def _text(value: t.Any) -> str:
+def _to_string(value: t.Any) -> str:
     """Convert a scalar to a string, and raise ``ValueError`` for a boolean, a list or a dictionary."""
     if isinstance(value, (dict, list, tuple, bool)):
         raise ValueError
@@ -165,7 +165,7 @@ def _number(value: t.Any) -> int:
     return int(str(value).removesuffix(".0"))  # in Jinja, 600 / 2 is 300.0
 
 
-def _boolean(value: t.Any) -> bool:
+def _to_boolean(value: t.Any) -> bool:
     """Convert a value to a boolean by Ansible's rules, and raise ``ValueError`` if that is not possible."""
     try:
         return bool(boolean(value))
@@ -182,12 +182,12 @@ def tls_mode(value: t.Any) -> str:
         return ""
     if str(value).lower() in ("", "optional"):
         return str(value).lower()
-    return str(_boolean(value)).lower()
+    return str(_to_boolean(value)).lower()
 
 
-def _names(value: t.Any) -> tuple[str, ...]:
+def _to_string_tuple(value: t.Any) -> tuple[str, ...]:
     """Convert a value to a tuple of strings, and raise ``ValueError`` if that is not possible."""
-    return tuple(_text(item) for item in to_list(value))
+    return tuple(_to_string(item) for item in to_list(value))
 
 
 class _Reader(t.NamedTuple):
@@ -198,14 +198,14 @@ class _Reader(t.NamedTuple):
 
 
 _READERS: dict[object, _Reader] = {
-    str: _Reader(_text, "a string"),
+    str: _Reader(_to_string, "a string"),
     int: _Reader(_number, "a number"),
-    bool: _Reader(_boolean, "true or false"),
-    tuple[str, ...]: _Reader(_names, "a list"),
+    bool: _Reader(_to_boolean, "true or false"),
+    tuple[str, ...]: _Reader(_to_string_tuple, "a list"),
     t.Mapping[str, t.Any]: _Reader(to_dict, "a dictionary"),
 }
 # What each list or dictionary contains, for error messages.
-_ITEMS = {
+_ITEM_DESCRIPTIONS = {
     "settings": "etcd's settings",
     "packages": "packages",
     "destroy": "clusters",
@@ -228,7 +228,7 @@ _ITEMS = {
 }
 
 
-def _reader_of(name: str, annotation: object) -> _Reader:
+def _reader_for_field(name: str, annotation: object) -> _Reader:
     """Return the reader that converts values for a ``MemberSpec`` field with this type annotation.
 
     An optional type, such as ``bool | None``, uses the reader of its base type. A string that is not required, and a
@@ -242,17 +242,19 @@ def _reader_of(name: str, annotation: object) -> _Reader:
     if (annotation is str and default is not None) or (annotation is int and default == 0):
         off, convert = ("" if annotation is str else 0), reader.convert
         return reader._replace(convert=lambda value: off if is_off(value) else convert(value))
-    return reader._replace(kind=f"{reader.kind} of {_ITEMS[name]}") if name in _ITEMS else reader
+    return (
+        reader._replace(kind=f"{reader.kind} of {_ITEM_DESCRIPTIONS[name]}") if name in _ITEM_DESCRIPTIONS else reader
+    )
 
 
 # Fields that do not come from a variable.
-_DERIVED = ("host", "machine", "connections", "newer_data", "stands_by")
+_DERIVED_FIELDS = ("host", "machine", "connections", "newer_data", "stands_by")
 _FIELD_READERS = {
-    name: _reader_of(name, annotation)
+    name: _reader_for_field(name, annotation)
     for name, annotation in t.get_type_hints(MemberSpec).items()
-    if name not in _DERIVED
+    if name not in _DERIVED_FIELDS
 }
-_EMPTY = {
+_REMEDIES_IF_EMPTY = {
     "address": "The host has no address that could be used by default. Set it.",
     "version": (
         "The version of the running or installed etcd could not be detected. Set it; for a package that is not "
@@ -261,7 +263,7 @@ _EMPTY = {
     ),
 }
 # The variables, without their etcd_ prefix, whose names differ from their fields.
-_NAMES = {
+_VARIABLE_NAMES = {
     "cluster": "cluster_name",
     "token": "bootstrap_token",
     "engine_install": "container_engine_install",

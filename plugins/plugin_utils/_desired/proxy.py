@@ -11,15 +11,15 @@ import typing as t
 
 from .parse import to_dict, to_list
 
-_CERTIFICATES = (
+_CERTIFICATE_VARIABLES = (
     "proxy_client_cert",
     "proxy_client_key",
     "proxy_server_cert",
     "proxy_server_key",
     "proxy_server_ca_path",
 )
-_TEXTS = (
-    *("proxy_ca_path", *_CERTIFICATES, "proxy_advertise_url", "proxy_listen_address"),
+_STRING_VARIABLES = (
+    *("proxy_ca_path", *_CERTIFICATE_VARIABLES, "proxy_advertise_url", "proxy_listen_address"),
     *("proxy_discovery_srv", "proxy_discovery_srv_name"),
 )
 _OWN_FLAGS = {"endpoints", "listen-addr", "discovery-srv", "discovery-srv-name", "insecure-discovery"}
@@ -58,7 +58,7 @@ def _member_errors(variables: t.Mapping[str, t.Any], endpoints: t.Sequence[t.Any
 
 def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """Yield a message if a gateway has certificates, and a message for each incomplete pair of certificate and key."""
-    present = [name for name in _CERTIFICATES if variables[name]]
+    present = [name for name in _CERTIFICATE_VARIABLES if variables[name]]
     if variables["proxy_kind"] == "gateway" and present:
         yield f"A gateway forwards TLS. Delete {', '.join(present)}, or set proxy_kind to grpc-proxy."
     for side in ("proxy_client", "proxy_server"):
@@ -78,7 +78,7 @@ def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any,
             yield f"proxy_settings has {name}, which another variable of the role sets."
         elif not re.fullmatch(r"[a-z][a-z0-9-]*", str(name)):
             yield f"proxy_settings has {name!r}, which is not the name of a flag without its dashes."
-    texts = {name: variables[name] for name in _TEXTS}
+    texts = {name: variables[name] for name in _STRING_VARIABLES}
     for name, value in {**texts, **{f"{name} in proxy_settings": value for name, value in settings.items()}}.items():
         if re.search(r"[\x00-\x1f]", str(value)):
             yield f"{name} has a control character."

@@ -27,14 +27,14 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
     """
     groups: list[dict[str, t.Any]] = []
     members: dict[str, int] = {}
-    names = collections.Counter(_named(host, variables) for host, variables in hosts)
+    names = collections.Counter(_cluster_and_member_name(host, variables) for host, variables in hosts)
     for host, variables in hosts:
-        cluster, name = _named(host, variables)
+        cluster, name = _cluster_and_member_name(host, variables)
         members[cluster] = members.get(cluster, 0) + 1
         address = str(variables.get("etcd_address") or variables.get("ansible_host") or host)
         try:
             size = int(str(variables.get("etcd_discovery_size") or 0))
-            scheme, port = _listens(variables, address)
+            scheme, port = _metrics_scheme_and_port(variables, address)
         except ValueError:
             read = "etcd_tls, etcd_settings, etcd_client_port or etcd_discovery_size"
             raise InvalidInput(f"{host}: {read} is not valid.", remedy="Correct it.") from None
@@ -54,12 +54,12 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
     return groups
 
 
-def _named(host: str, variables: t.Mapping[str, t.Any]) -> tuple[str, str]:
+def _cluster_and_member_name(host: str, variables: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Return a host's cluster name and member name, with the defaults applied."""
     return str(variables.get("etcd_cluster_name") or "etcd"), str(variables.get("etcd_name") or host)
 
 
-def _listens(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
+def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
     """Return the scheme and the port at which other hosts can scrape a member's metrics.
 
     A non-loopback URL in ``listen-metrics-urls`` is preferred. Otherwise the client port is used.

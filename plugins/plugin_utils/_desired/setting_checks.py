@@ -22,17 +22,17 @@ from ...module_utils._core.settings.envfile import too_large, unprintable
 from ...module_utils._core.version import Version
 from . import settings_table as table
 from .settings import (
+    describe_replacement,
+    duration_seconds,
     environment_variable,
     first_release,
+    format_nanoseconds,
+    format_value,
     gates,
     in_range,
     minor_version,
     names,
-    seconds_of,
     setting,
-    successor_of,
-    text_of,
-    with_unit,
 )
 
 # Settings that other variables control, and what to use instead.
@@ -48,7 +48,7 @@ OWNED: dict[str, str] = {
     "name": "Use etcd_name.",
     "proxy": "A member cannot be a proxy at the same time. Use the role proxy.",
 }
-_OWNED_DISCOVERY = "Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ variables."
+_DISCOVERY_REMEDY = "Use etcd_bootstrap and the etcd_discovery_ and etcd_dns_ variables."
 
 # No leading zeros: etcd mostly parses 010 as 8, but sometimes as 10.
 INTEGER = re.compile(r"[+-]?(?:0|[1-9][0-9]{0,99})\Z")
@@ -56,10 +56,10 @@ _DURATION = re.compile(r"[+-]?(?:(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:ns|us|µs|μ
 # HTTP/2 requires one of these cipher suites. Without one, no TLS listener starts.
 _HTTP2_SUITES = ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256")
 _CIPHER_SUITE = re.compile(r"TLS_[A-Z0-9_]+\Z")
-_INT64 = 2**63
-_LEAST_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.
-_LARGEST = {"max-concurrent-streams": 2**32 - 1}
-_LISTS_IDENTITIES = Version(3, 5, 15)
+_INT64_LIMIT = 2**63
+_MIN_LIKELY_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.
+_MAX_VALUES = {"max-concurrent-streams": 2**32 - 1}
+_MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
 
 
 def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
@@ -83,12 +83,12 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
     if name in OWNED and not (name == "proxy" and (value == "off" or not described.known(version))):
         return ValidationError(name, "cannot be set here.", OWNED[name])
     if name.startswith("discovery"):
-        return ValidationError(name, "cannot be set here.", _OWNED_DISCOVERY)
+        return ValidationError(name, "cannot be set here.", _DISCOVERY_REMEDY)
     if value is None or described.known(version):
         return None
     if described.until and minor_version(described.until) < (version.major, version.minor):
         gone = minor_version(described.until)
-        remedy = f"Use {successor_of(name)}." if described.replaced_by else "Remove it."
+        remedy = f"Use {describe_replacement(name)}." if described.replaced_by else "Remove it."
         return ValidationError(
             name, f"was removed in {gone[0]}.{gone[1] + 1}." + (f" {described.note}" if described.note else ""), remedy
         )
@@ -122,7 +122,7 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
     kind = table.SETTINGS[name][0]
     problem = _check_type(kind, value)
     if problem is None:
-        text = text_of(name, value)
+        text = format_value(name, value)
         if text == "":
             problem = "is empty, which etcd treats as not set.", "Use null to remove a setting."
         elif unprintable(text):
@@ -130,7 +130,9 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
         elif too_large(environment_variable(name), text):
             problem = "is too long for an environment variable (128 KiB).", "Shorten it."
         else:
-            problem = _CHECKS[kind](name, text, version) or _SPECIAL.get(name, _accept)(name, text, version)
+            problem = _CHECKS_BY_KIND[kind](name, text, version) or _CHECKS_BY_NAME.get(name, _accept)(
+                name, text, version
+            )
     return [ValidationError(name, *problem)] if problem else []
 
 
@@ -174,7 +176,7 @@ def _accept(_name: str, _text: str, _version: Version) -> _Problem:
     return None
 
 
-def _matching(pattern: str, problem: str, remedy: str) -> t.Callable[[str, str, Version], _Problem]:
+def _pattern_check(pattern: str, problem: str, remedy: str) -> t.Callable[[str, str, Version], _Problem]:
     """Build a check that returns ``problem`` and ``remedy`` unless a value starts with a match of ``pattern``.
 
     ``problem`` is a format string that receives the value.
@@ -189,8 +191,8 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
         return f"{text!r} is not a whole number.", "Write digits only."
     if is_unsigned and int(text) < 0:
         return f"{text} is below zero.", "Use 0 or a positive number."
-    largest = _LARGEST.get(name, (2 if is_unsigned else 1) * _INT64 - 1)
-    if not -_INT64 <= int(text) <= largest:
+    largest = _MAX_VALUES.get(name, (2 if is_unsigned else 1) * _INT64_LIMIT - 1)
+    if not -_INT64_LIMIT <= int(text) <= largest:
         return f"{text} is too large.", f"The largest number is {largest}."
     return None
 
@@ -198,10 +200,10 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
 def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
     """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``."""
     if _DURATION.match(text):
-        is_too_long = abs(seconds_of(text)) >= _INT64 / 10**9
+        is_too_long = abs(duration_seconds(text)) >= _INT64_LIMIT / 10**9
         return (f"{text} is too long.", "etcd counts in nanoseconds, up to 292 years.") if is_too_long else None
-    if INTEGER.match(text) and abs(int(text)) >= _LEAST_NANOSECONDS:
-        meant = with_unit(int(text))
+    if INTEGER.match(text) and abs(int(text)) >= _MIN_LIKELY_NANOSECONDS:
+        meant = format_nanoseconds(int(text))
         return f"{text} has no unit.", f"Use {meant}: etcd's configuration files have durations in nanoseconds."
     if INTEGER.match(text):
         return f"{text} has no unit.", f"Use {text}s, or another unit (ns, us, ms, s, m, h)."
@@ -313,30 +315,30 @@ def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
 
 def _check_identities(_name: str, text: str, version: Version) -> _Problem:
     """Return a problem and its remedy if several allowed certificate names are given, but the version takes one."""
-    if "," not in text or version >= _LISTS_IDENTITIES:
+    if "," not in text or version >= _MIN_VERSION_FOR_NAME_LISTS:
         return None
     return (
         f"has several names, but etcd {version} compares the whole string with the name in a certificate.",
-        f"Set a single name, or use {_LISTS_IDENTITIES} or newer.",
+        f"Set a single name, or use {_MIN_VERSION_FOR_NAME_LISTS} or newer.",
     )
 
 
-_CHECKS: dict[str, t.Callable[[str, str, Version], _Problem]] = {
-    "bool": _matching(r"(?:true|false)\Z", "{!r} is not a valid boolean.", "Use true or false."),
+_CHECKS_BY_KIND: dict[str, t.Callable[[str, str, Version], _Problem]] = {
+    "bool": _pattern_check(r"(?:true|false)\Z", "{!r} is not a valid boolean.", "Use true or false."),
     "choice": _check_choice,
     "duration": _check_duration,
     "feature-gates": _check_gates,
     "int": _check_number,
-    "path": _matching("/", "{!r} is not an absolute path.", "Begin it with /."),
+    "path": _pattern_check("/", "{!r} is not an absolute path.", "Begin it with /."),
     "string": _accept,
     "strings": _check_strings,
     "uint": _check_number,
     "urls": _check_urls,
 }
 
-_check_positive = _matching("[^-]*[1-9]", "{} is not greater than 0.", "Use a value above 0.")
-_SPECIAL: dict[str, t.Callable[[str, str, Version], _Problem]] = {
-    "auth-token": _matching(
+_check_positive = _pattern_check("[^-]*[1-9]", "{} is not greater than 0.", "Use a value above 0.")
+_CHECKS_BY_NAME: dict[str, t.Callable[[str, str, Version], _Problem]] = {
+    "auth-token": _pattern_check(
         r"simple\Z|jwt,",
         "{!r} is not a valid token type.",
         "Use simple, or jwt followed by its options (jwt,pub-key=…,priv-key=…,sign-method=RS256).",

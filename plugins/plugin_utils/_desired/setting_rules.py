@@ -14,11 +14,11 @@ from ...module_utils._core.version import Version
 from . import settings_table as table
 from .errors import invalid
 from .setting_checks import INTEGER, check_setting
-from .settings import GATE_OF, Settings, merge, names, setting, successor_of, text_of
+from .settings import GATE_OF, Settings, describe_replacement, format_value, merge, names, setting
 
 # Limits that etcd enforces.
-_LONGEST_ELECTION = 50_000
-_BEATS_PER_ELECTION = 5
+_MAX_ELECTION_TIMEOUT_MS = 50_000
+_MIN_HEARTBEATS_PER_ELECTION = 5
 _MILLION = 1_000_000
 _BCRYPT_COSTS = range(4, 32)
 
@@ -49,7 +49,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
     bad = {error.subject for error in errors}
     values = merge(defaults or {}, settings)
     known = {name: value for name, value in values.items() if name in table.SETTINGS}
-    merged = _MergedSettings({name: "" if name in bad else text_of(name, known[name]) for name in known}, version)
+    merged = _MergedSettings({name: "" if name in bad else format_value(name, known[name]) for name in known}, version)
     for check in (_check_timing, _check_successors, _check_compaction, _check_tls, _check_features, _check_logs):
         errors += check(merged)
     if defaults is not None:
@@ -60,25 +60,27 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
 def warnings(settings: Settings, version: Version, defaults: Settings | None = None) -> t.Iterator[str]:
     """Yield warnings about deprecated, unsafe or surprising settings. ``settings`` must be valid."""
     values = {
-        name: text_of(name, value) for name, value in merge(defaults or {}, settings).items() if name in table.SETTINGS
+        name: format_value(name, value)
+        for name, value in merge(defaults or {}, settings).items()
+        if name in table.SETTINGS
     }
     for name in sorted(set(settings) & set(values)):
         described = setting(name)
         if described is not None and described.replaced_by.partition("=")[0] in names(version):
-            yield f"{name} is removed after {described.until}: use {successor_of(name)}"
+            yield f"{name} is removed after {described.until}: use {describe_replacement(name)}"
     rules = (
-        (_flag(values, "unsafe-no-fsync"), "unsafe-no-fsync: acknowledged writes are lost if a machine crashes"),
+        (_is_true(values, "unsafe-no-fsync"), "unsafe-no-fsync: acknowledged writes are lost if a machine crashes"),
         (
             values.get("strict-reconfig-check") == "false",
             "strict-reconfig-check is off: etcd allows membership changes that lose quorum",
         ),
-        (_flag(values, "auto-tls"), "auto-tls: the certificate is never renewed, and clients cannot verify it"),
+        (_is_true(values, "auto-tls"), "auto-tls: the certificate is never renewed, and clients cannot verify it"),
         (
-            _flag(values, "peer-auto-tls"),
+            _is_true(values, "peer-auto-tls"),
             "peer-auto-tls: any host can connect as a peer, and the certificate is never renewed",
         ),
         (
-            _flag(values, "enable-v2"),
+            _is_true(values, "enable-v2"),
             "enable-v2: etcd 3.6 refuses to start with data that was written through the v2 API",
         ),
         ("max-snapshots" in values and version >= (3, 6, 0), "max-snapshots is deprecated since 3.6"),
@@ -87,19 +89,19 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
             "v2-deprecation is deprecated since 3.6: any value other than write-only-skip-check is ignored",
         ),
         (
-            _number(values.get("bcrypt-cost", "10")) not in _BCRYPT_COSTS,
+            _integer_or_zero(values.get("bcrypt-cost", "10")) not in _BCRYPT_COSTS,
             "bcrypt-cost is not between 4 and 31: etcd uses 10",
         ),
         (
-            _number(values.get("quota-backend-bytes", "0")) < 0,
+            _integer_or_zero(values.get("quota-backend-bytes", "0")) < 0,
             "quota-backend-bytes below 0: the database grows without a limit",
         ),
         (
-            _number(values.get("quota-backend-bytes", "0")) > 8 * 2**30,
+            _integer_or_zero(values.get("quota-backend-bytes", "0")) > 8 * 2**30,
             "quota-backend-bytes is above 8 GiB, the maximum that etcd recommends",
         ),
         (
-            "trusted-ca-file" in values and not _flag(values, "client-cert-auth"),
+            "trusted-ca-file" in values and not _is_true(values, "client-cert-auth"),
             "trusted-ca-file: clients need a certificate, even though client-cert-auth is not set",
         ),
     )
@@ -122,7 +124,7 @@ class _MergedSettings(t.NamedTuple):
 
     def on(self, old: str) -> bool:
         """Return whether a feature is enabled, either by the setting ``old`` or by the gate that replaces it."""
-        return _flag(self.values, old) or f"{GATE_OF[old]}=true".lower() in self.gates
+        return _is_true(self.values, old) or f"{GATE_OF[old]}=true".lower() in self.gates
 
     @property
     def gates(self) -> list[str]:
@@ -132,12 +134,14 @@ class _MergedSettings(t.NamedTuple):
 
 def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield an error if the election timeout is less than five heartbeat intervals, or above etcd's maximum."""
-    heartbeat, election = (_number(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout"))
-    if _BEATS_PER_ELECTION * heartbeat > election:
-        timeout = min(10 * heartbeat, _LONGEST_ELECTION)
+    heartbeat, election = (
+        _integer_or_zero(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout")
+    )
+    if _MIN_HEARTBEATS_PER_ELECTION * heartbeat > election:
+        timeout = min(10 * heartbeat, _MAX_ELECTION_TIMEOUT_MS)
         yield invalid("election-timeout/beats", election=election, heartbeat=heartbeat, timeout=timeout)
-    elif election > _LONGEST_ELECTION:
-        yield invalid("election-timeout/long", election=election, longest_election=_LONGEST_ELECTION)
+    elif election > _MAX_ELECTION_TIMEOUT_MS:
+        yield invalid("election-timeout/long", election=election, longest_election=_MAX_ELECTION_TIMEOUT_MS)
 
 
 def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
@@ -145,7 +149,7 @@ def _check_successors(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     gates_set = {item.partition("=")[0] for item in merged.gates}
     for old in sorted(name for name in merged.values if name.startswith("experimental-")):
         if table.REPLACED_BY.get(old) in merged.values or GATE_OF.get(old, "-").lower() in gates_set:
-            successor = successor_of(old)
+            successor = describe_replacement(old)
             yield invalid("successor", old, successor=successor)
 
 
@@ -179,12 +183,12 @@ def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     if merged.on(persist) and not merged.on(checkpoint):
         subject, other = (persist, checkpoint) if persist in merged.values else ("feature-gates", "LeaseCheckpoint")
         yield invalid("checkpoints", subject, other=other)
-    if _flag(merged.values, "enable-v2") and merged.values.get("v2-deprecation", "not-yet") != "not-yet":
+    if _is_true(merged.values, "enable-v2") and merged.values.get("v2-deprecation", "not-yet") != "not-yet":
         yield invalid("enable-v2")
     for prefix in ("", "experimental-"):
         rate = f"{prefix}distributed-tracing-sampling-rate"
-        samples = _number(merged.values.get(rate, "0"))
-        if _flag(merged.values, f"{prefix}enable-distributed-tracing") and not 0 <= samples <= _MILLION:
+        samples = _integer_or_zero(merged.values.get(rate, "0"))
+        if _is_true(merged.values, f"{prefix}enable-distributed-tracing") and not 0 <= samples <= _MILLION:
             yield invalid("sampling-rate", rate, samples=samples, million=_MILLION)
 
 
@@ -194,7 +198,7 @@ def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     if len(outputs) > 1 and "default" in outputs:
         yield invalid("log-outputs")
     files = [output for output in outputs if output not in ("default", "stderr", "stdout")]
-    if _flag(merged.values, "enable-log-rotation") and len(files) != 1:
+    if _is_true(merged.values, "enable-log-rotation") and len(files) != 1:
         yield invalid("enable-log-rotation")
 
 
@@ -202,7 +206,7 @@ def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
     """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``."""
     for listening, certificate, automatic in _LISTENERS:
         urls = merged.values.get(listening, "")
-        if "https://" in urls and certificate not in merged.values and not _flag(merged.values, automatic):
+        if "https://" in urls and certificate not in merged.values and not _is_true(merged.values, automatic):
             yield invalid("certificate", listening, certificate=certificate, key=certificate.replace("cert", "key"))
     yield from _check_whitelist(merged)
 
@@ -227,11 +231,11 @@ def _warn_urls(values: t.Mapping[str, str]) -> t.Iterator[str]:
             yield f"{listening}: {plain[0].strip()} is served without TLS, although {certificate} is set"
 
 
-def _flag(values: t.Mapping[str, str], name: str) -> bool:
+def _is_true(values: t.Mapping[str, str], name: str) -> bool:
     """Return whether a boolean setting is set to true."""
     return values.get(name) == "true"
 
 
-def _number(text: str) -> int:
+def _integer_or_zero(text: str) -> int:
     """Parse an integer, and return 0 if the string is not an integer."""
     return int(text) if INTEGER.match(text) else 0

@@ -78,7 +78,7 @@ def merge(defaults: Settings, overrides: Settings) -> dict[str, object]:
 def environment(settings: Settings) -> dict[str, str]:
     """Convert valid settings to ``ETCD_*`` environment variables, and omit the settings whose value is ``None``."""
     return {
-        environment_variable(name): text_of(name, value)
+        environment_variable(name): format_value(name, value)
         for name, value in sorted(settings.items())
         if value is not None
     }
@@ -89,7 +89,7 @@ def environment_variable(name: str) -> str:
     return "ETCD_" + name.replace("-", "_").upper()
 
 
-def successor_of(old: str) -> str:
+def describe_replacement(old: str) -> str:
     """Describe what replaces a setting, such as ``log-outputs`` or ``feature-gates with InitialCorruptCheck``."""
     gate = GATE_OF.get(old)
     return f"feature-gates with {gate}" if gate else table.REPLACED_BY[old]
@@ -105,10 +105,10 @@ def in_range(since: str, until: str, version: Version) -> bool:
     """Return whether a version is within the range that ``since`` and ``until`` of a ``Setting`` describe."""
     if until and (version.major, version.minor) > minor_version(until):
         return False
-    return not since or version >= _floor(since, version)
+    return not since or version >= _first_supporting_version(since, version)
 
 
-def _floor(since: str, version: Version) -> Version:
+def _first_supporting_version(since: str, version: Version) -> Version:
     """Return the release in ``since`` that has the same minor version as ``version``, or else the earliest release."""
     floors = [Version.parse(word if word.count(".") > 1 else word + ".0") for word in since.split()]
     of_line = [floor for floor in floors if floor.line == version.line]
@@ -120,16 +120,16 @@ def first_release(since: str, version: Version) -> str:
 
     If ``since`` has a release of the same minor version, that release is returned, and otherwise the earliest release.
     """
-    floor = _floor(since, version)
+    floor = _first_supporting_version(since, version)
     return str(floor) if floor.patch else floor.line
 
 
-def text_of(name: str, value: object) -> str:
+def format_value(name: str, value: object) -> str:
     """Format a setting's value as etcd expects it: booleans in lower case, and lists and mappings joined by commas."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, t.Mapping):
-        return ",".join(f"{key}={text_of(name, item)}" for key, item in value.items())
+        return ",".join(f"{key}={format_value(name, item)}" for key, item in value.items())
     if isinstance(value, (list, tuple)):
         return ",".join(str(item).strip() for item in value)
     text = str(value)
@@ -147,10 +147,12 @@ NAMES = {environment_variable(name): name for name in SETTINGS}
 _HIDDEN_DEFAULTS = {"enable-grpc-gateway": "true"}
 # The spellings that Go accepts.
 _BOOLEANS = {**dict.fromkeys(("1", "t", "true"), "true"), **dict.fromkeys(("0", "f", "false"), "false")}
-_DEFAULT_QUOTA = str(2 * 2**30)
-_PART = re.compile(r"([0-9]*\.?[0-9]+)(ns|us|µs|μs|ms|s|m|h)")
-_NANOSECONDS = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 10**3, "ns": 1}
-_SECONDS = {unit: length / 10**9 for unit, length in {**_NANOSECONDS, "µs": 10**3, "μs": 10**3}.items()}
+_DEFAULT_QUOTA_BYTES = str(2 * 2**30)
+_DURATION_PART = re.compile(r"([0-9]*\.?[0-9]+)(ns|us|µs|μs|ms|s|m|h)")
+_NANOSECONDS_PER_UNIT = {"h": 3600 * 10**9, "m": 60 * 10**9, "s": 10**9, "ms": 10**6, "us": 10**3, "ns": 1}
+_SECONDS_PER_UNIT = {
+    unit: length / 10**9 for unit, length in {**_NANOSECONDS_PER_UNIT, "µs": 10**3, "μs": 10**3}.items()
+}
 
 
 def in_effect(name: str, text: str | None, version: Version) -> str:
@@ -167,38 +169,38 @@ def in_effect(name: str, text: str | None, version: Version) -> str:
     if described.kind == "bool":
         return _BOOLEANS.get(value.lower(), value) or "false"
     if described.kind == "duration":
-        return _in_seconds(f"{value}ns" if value.isdigit() else value)
+        return _normalize_duration(f"{value}ns" if value.isdigit() else value)
     if described.kind in ("urls", "strings", "feature-gates"):
-        return ",".join(sorted({_item(name, item.strip()) for item in value.split(",")}))
+        return ",".join(sorted({_normalize_list_item(name, item.strip()) for item in value.split(",")}))
     if name == "auto-compaction-retention":
         # A number of revisions is converted too, which is harmless because both sides of a comparison are.
-        return _in_seconds(f"{value}h" if value.isdigit() else value)
-    if name == "quota-backend-bytes" and value == _DEFAULT_QUOTA:
+        return _normalize_duration(f"{value}h" if value.isdigit() else value)
+    if name == "quota-backend-bytes" and value == _DEFAULT_QUOTA_BYTES:
         return "0"
     return value
 
 
-def with_unit(nanoseconds: int) -> str:
+def format_nanoseconds(nanoseconds: int) -> str:
     """Format nanoseconds as a duration in the largest unit that divides them evenly, such as ``90s``.
 
     etcd's configuration files give durations in nanoseconds.
     """
-    unit = next(unit for unit, length in _NANOSECONDS.items() if nanoseconds % length == 0)
-    return f"{nanoseconds // _NANOSECONDS[unit]}{unit}"
+    unit = next(unit for unit, length in _NANOSECONDS_PER_UNIT.items() if nanoseconds % length == 0)
+    return f"{nanoseconds // _NANOSECONDS_PER_UNIT[unit]}{unit}"
 
 
-def _item(name: str, text: str) -> str:
+def _normalize_list_item(name: str, text: str) -> str:
     """Normalize an item of a list setting: in listen URLs, replace ``localhost`` with ``127.0.0.1``."""
     return text.replace("://localhost:", "://127.0.0.1:") if name.startswith("listen-") else text
 
 
-def seconds_of(duration: str) -> float:
+def duration_seconds(duration: str) -> float:
     """Convert a valid Go duration, such as ``1h30m``, to seconds."""
-    return sum(float(number) * _SECONDS[unit] for number, unit in _PART.findall(duration))
+    return sum(float(number) * _SECONDS_PER_UNIT[unit] for number, unit in _DURATION_PART.findall(duration))
 
 
-def _in_seconds(text: str) -> str:
+def _normalize_duration(text: str) -> str:
     """Rewrite a Go duration in seconds, such as ``90s`` for ``1m30s``, and return any other string unchanged."""
-    if "".join(map("".join, _PART.findall(text))) != text:
+    if "".join(map("".join, _DURATION_PART.findall(text))) != text:
         return text
-    return f"{seconds_of(text):g}s" if text else ""
+    return f"{duration_seconds(text):g}s" if text else ""

@@ -79,16 +79,16 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
 
     :param complete: whether every member was observed. The second step does not start without that.
     """
-    environments = {spec.host: environment_of(observed[spec.host]) for spec in specs}
+    environments = {spec.host: server_environment(observed[spec.host]) for spec in specs}
     running = {host: environment for host, environment in environments.items() if environment}
-    any_source = _has_any_source(specs, observed, running)
+    any_source = _needs_any_source(specs, observed, running)
     managed = [spec.host for spec in specs if is_managed(spec, environments[spec.host])]
     mode = _mode(specs, running, managed)
     if mode == NONE:
         secure = [host for host in managed if "https:" in running[host].get("ETCD_LISTEN_PEER_URLS", "")]
         cut_off = [host for host in managed if "http:" not in running[host].get("ETCD_LISTEN_CLIENT_URLS", "")]
         keeps = bool(secure or (managed and not complete))
-        serving = _serving(cut_off, observed)
+        serving = _healthy_hosts(cut_off, observed)
         return TlsChange(mode, "http", files=keeps, unfinished=keeps, cut_off=serving, any_source=any_source)
     encrypted = ["https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") for environment in running.values()]
     accepting = all(environment.get("ETCD_PEER_TRUSTED_CA_FILE") for environment in running.values())
@@ -101,13 +101,15 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
         "https" if prepared else "http",
         files=True,
         unfinished=not prepared,
-        cut_off=_serving(cut_off, observed) if mode == TLS else (),
-        open=_serving([host for host, environment in running.items() if _accepts_anybody(environment)], observed),
+        cut_off=_healthy_hosts(cut_off, observed) if mode == TLS else (),
+        open=_healthy_hosts(
+            [host for host, environment in running.items() if _allows_anonymous_clients(environment)], observed
+        ),
         any_source=any_source,
     )
 
 
-def _has_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:
+def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:
     """Return whether members must accept peers from addresses that are not in the peers' certificates.
 
     That is needed if a host has temporary IPv6 addresses, which change after a certificate is issued. A single member
@@ -121,7 +123,7 @@ def _has_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[st
     return any(map(accepts_any_source, running.values())) or (has_temporary and (len(specs) > 1 or not running))
 
 
-def environment_of(observed: ObservedHost) -> t.Mapping[str, str]:
+def server_environment(observed: ObservedHost) -> t.Mapping[str, str]:
     """Return the environment that a host's server runs with, or would start with.
 
     The result is empty if the host has no server, or only an unused server that a package has started.
@@ -143,7 +145,7 @@ def inventory_address(spec: MemberSpec) -> str:
     return spec.reached_at if is_host(spec.reached_at) and not is_loopback(spec.reached_at) else spec.address
 
 
-def _accepts_anybody(environment: t.Mapping[str, str]) -> bool:
+def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
     """Return whether a server serves clients over TLS without requiring a client certificate."""
     checks = environment.get("ETCD_TRUSTED_CA_FILE") or environment.get("ETCD_CLIENT_CERT_AUTH") == "true"
     return "https:" in environment.get("ETCD_LISTEN_CLIENT_URLS", "") and not checks
@@ -192,6 +194,6 @@ def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t
     return NONE if own or local else TLS
 
 
-def _serving(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:
+def _healthy_hosts(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:
     """Return the given hosts whose servers are healthy."""
     return tuple(host for host in hosts for local in [observed[host].local] if local is not None and local.healthy)

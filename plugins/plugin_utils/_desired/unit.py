@@ -15,13 +15,13 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_loopback
 from ...module_utils._core.settings.container_mappings import volume_of
 from . import settings
-from .variables import MemberSpec, listen_address, listeners_of, str_list
+from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
 # --- Privileges that a server's settings require from its unit or container ---
 
 LISTENING = ("listen-client-urls", "listen-client-http-urls", "listen-peer-urls", "listen-metrics-urls")
 
-_LOCKING = ("memory-mlock", "experimental-memory-mlock")
+_MLOCK_SETTINGS = ("memory-mlock", "experimental-memory-mlock")
 _FIRST_UNPRIVILEGED_PORT = 1024
 # An absolute path in a setting's value, which may be a list or jwt,pub-key=/path,priv-key=/path (auth-token).
 _PATH = re.compile(r"(?:^|[,=])\s*(/[^,]*)")
@@ -29,7 +29,7 @@ _HOME = re.compile(r"/(?:home|root|run/user)(?=/|\Z)")
 _TEMPORARY = re.compile(r"/+(?:tmp|var/tmp)(?=/|\Z)")
 
 
-class Needs(t.NamedTuple):
+class Privileges(t.NamedTuple):
     """The privileges that a unit only grants if the server's settings require them.
 
     :ivar locked_memory: the server locks its database in memory.
@@ -56,13 +56,13 @@ class Needs(t.NamedTuple):
         return tuple(name for name, is_needed in names if is_needed)
 
 
-def needs_of(spec: MemberSpec) -> Needs:
+def required_privileges(spec: MemberSpec) -> Privileges:
     """Return the privileges that the server of a valid spec requires."""
     values = settings.environment({name: value for name, value in spec.settings.items() if name != "data-dir"})
     files = [path for value in values.values() for path in _PATH.findall(value)]
     programs = [] if spec.contained else [spec.config_dir, spec.release]
-    return Needs(
-        locked_memory=any(values.get(settings.environment_variable(name)) == "true" for name in _LOCKING),
+    return Privileges(
+        locked_memory=any(values.get(settings.environment_variable(name)) == "true" for name in _MLOCK_SETTINGS),
         low_ports=bool(_low_ports(spec)),
         all_files=spec.user == "root" and bool(files),
         homes=any(map(_HOME.match, files + programs)),
@@ -70,7 +70,7 @@ def needs_of(spec: MemberSpec) -> Needs:
     )
 
 
-def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
+def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
     """Yield warnings about privileges that the deployment cannot grant, and about data in a container volume.
 
     A Procfile has no unit and Docker has no ambient capabilities, so the host itself must allow locked memory or low
@@ -82,7 +82,7 @@ def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
             "deletes while the member serves: set etcd_data_dir to another directory, such as "
             f"/var/lib/{spec.service}, and the next run moves the data there"
         )
-    if spec.deployment == "procfile" and needs_of(spec).locked_memory:
+    if spec.deployment == "procfile" and required_privileges(spec).locked_memory:
         yield "memory-mlock: etcd exits once its database outgrows `ulimit -l` of the user that runs the Procfile"
     ports = _low_ports(spec)
     on_docker = spec.deployment == "docker" and spec.container_network == "host" and spec.user != "root"
@@ -95,7 +95,7 @@ def machine_needs(spec: MemberSpec) -> t.Iterator[str]:
 
 def _low_ports(spec: MemberSpec) -> list[int]:
     """Return the sorted ports below 1024 that the server listens on."""
-    ports = {listener.port for name in LISTENING for listener in listeners_of(spec, name)}
+    ports = {listener.port for name in LISTENING for listener in parse_listeners(spec, name)}
     return sorted(port for port in ports if port < _FIRST_UNPRIVILEGED_PORT)
 
 
@@ -142,7 +142,7 @@ _ENGINES = {
 }
 
 
-_STOP = 60  # The time that a server has to stop, in addition to etcd_shutdown_wait.
+_STOP_TIMEOUT_SECONDS = 60  # The time that a server has to stop, in addition to etcd_shutdown_wait.
 
 _PROCFILE = (
     "{service}: unset {proxies}; "
@@ -169,18 +169,22 @@ def unit_of(spec: MemberSpec) -> str:
     if spec.deployment == "procfile":
         return _PROCFILE.format(service=spec.service, config_dir=spec.config_dir, proxies=" ".join(_PROXIES))
     seconds = spec.shutdown_wait
-    shutdown = _SHUTDOWN.format(seconds=seconds, limit=seconds + _STOP, config_dir=spec.config_dir) if seconds else ""
+    shutdown = (
+        _SHUTDOWN.format(seconds=seconds, limit=seconds + _STOP_TIMEOUT_SECONDS, config_dir=spec.config_dir)
+        if seconds
+        else ""
+    )
     fence = unit_text("fence.conf", config_dir=spec.config_dir, service=spec.service) if spec.datacenter else ""
-    needs = needs_of(spec)
+    needs = required_privileges(spec)
     if spec.contained:
-        return _container(spec, needs, fence, shutdown)
+        return _render_container_unit(spec, needs, fence, shutdown)
     logs = _log_dirs(spec)
     return unit_text(
         "etcd.service",
         spec=spec,
         make_log_dirs="".join(_make_log_dir(log_directory, spec.user, spec.group) for log_directory in logs),
         proxies=" ".join(_PROXIES),
-        writable=" ".join([*_written_dirs(spec), *(f"-{log_directory}" for log_directory in logs)]),
+        writable=" ".join([*_writable_dirs(spec), *(f"-{log_directory}" for log_directory in logs)]),
         limits="LimitMEMLOCK=infinity\n" if needs.locked_memory else "",
         capabilities="".join(_CAPABILITY.format(name) for name in needs.capabilities),
         protect_home="read-only" if needs.homes else "yes",
@@ -196,7 +200,7 @@ def _make_log_dir(path: str, user: str, group: str) -> str:
     return _MAKE_LOG_DIR.format(path=path, parents=" ".join(parents), user=user, group=group)
 
 
-def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str:
+def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shutdown: str) -> str:
     """Render the systemd unit that runs the server in a Docker or Podman container.
 
     ``fence`` and ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
@@ -207,13 +211,13 @@ def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str
         "--log-driver=none --read-only --cap-drop=all --security-opt=no-new-privileges",
         *(f"--cap-add={name}" for name in needs.capabilities),
         f"--network={spec.container_network}",
-        *(_publish(spec) if spec.container_network == "bridge" else ()),
+        *(_publish_options(spec) if spec.container_network == "bridge" else ()),
         *(f"--dns={address}" for address in spec.container_nameservers),
-        *(_word(f"--ulimit={limit}") for limit in _limits(spec, needs)),
+        *(_quote_unit_word(f"--ulimit={limit}") for limit in _container_ulimits(spec, needs)),
         f"--volume={spec.config_dir}/tls:{spec.config_dir}/tls:ro,z",
-        *(_word(f"--volume={path}:{path}:Z") for path in _written_dirs(spec)),
-        *(_word(f"--volume={_mount(mount)}") for mount in spec.container_mounts),
-        *(" ".join(map(_word, _parted(option.strip()))) for option in spec.container_options),
+        *(_quote_unit_word(f"--volume={path}:{path}:Z") for path in _writable_dirs(spec)),
+        *(_quote_unit_word(f"--volume={_expand_mount(mount)}") for mount in spec.container_mounts),
+        *(" ".join(map(_quote_unit_word, _split_option(option.strip()))) for option in spec.container_options),
         " ".join(f"--env={name}=" for name in _PROXIES),
     ]
     return unit_text(
@@ -223,13 +227,13 @@ def _container(spec: MemberSpec, needs: Needs, fence: str, shutdown: str) -> str
         service_lines=service_lines,
         engine=f"/usr/bin/{spec.deployment}",
         options="".join(f"  {line} \\\n" for line in lines),
-        endpoint=_endpoint(spec),
+        endpoint=_etcdctl_endpoint(spec),
         fence=fence,
         shutdown=shutdown,
     )
 
 
-def _limits(spec: MemberSpec, needs: Needs) -> t.Sequence[str]:
+def _container_ulimits(spec: MemberSpec, needs: Privileges) -> t.Sequence[str]:
     """Return the container's ``--ulimit`` values: the user's limits, and an unlimited ``memlock`` if needed.
 
     Docker grants capabilities only to root, so locking memory needs a raised limit there.
@@ -239,7 +243,7 @@ def _limits(spec: MemberSpec, needs: Needs) -> t.Sequence[str]:
     return [*(["memlock=-1:-1"] if is_needed and not is_given else []), *spec.container_limits]
 
 
-def _publish(spec: MemberSpec) -> list[str]:
+def _publish_options(spec: MemberSpec) -> list[str]:
     """Return the ``--publish`` options for the client and peer ports of a container in a bridge network.
 
     The host itself can always reach the client port on loopback. A standby member publishes the client port only there.
@@ -256,12 +260,12 @@ def _publish(spec: MemberSpec) -> list[str]:
     ]
 
 
-def _endpoint(spec: MemberSpec) -> str:
+def _etcdctl_endpoint(spec: MemberSpec) -> str:
     """Return the ``HOST:PORT`` at which etcdctl inside the container reaches the server.
 
     A loopback address is preferred, unless the server uses the user's certificate, which rarely includes loopback.
     """
-    listens = listeners_of(spec, "listen-client-urls")
+    listens = parse_listeners(spec, "listen-client-urls")
     plain = [listener for listener in listens if listener.scheme == "http"]  # the unit also prefers http
     # A server on all addresses also accepts IPv4, and a container may have no IPv6.
     places = [
@@ -277,19 +281,19 @@ def _endpoint(spec: MemberSpec) -> str:
     return f"{bracketed(host)}:{port}"
 
 
-def _mount(mount: str) -> str:
+def _expand_mount(mount: str) -> str:
     """Expand a mount to ``SOURCE:TARGET:OPTIONS``. By default, the target is the source and the mount is read-only."""
     source, _colon, rest = mount.partition(":")
     target = rest or source
     return f"{source}:{target}" if ":" in target else f"{source}:{target}:ro"
 
 
-def _parted(option: str) -> list[str]:
+def _split_option(option: str) -> list[str]:
     """Split ``--option value`` into two words, and return any other option, such as ``--option=value``, as one word."""
     return option.split(None, 1) if re.match(r"[^=]*\s", option) else [option]
 
 
-def _word(text: str) -> str:
+def _quote_unit_word(text: str) -> str:
     """Quote a shell word, and escape it for use inside the single-quoted shell command of a systemd unit."""
     word = shlex.quote(text)
     for special, escaped in (("\\", "\\\\"), ("'", "\\'"), ("%", "%%"), ("$", "$$"), ("\n", "\\n")):
@@ -297,7 +301,7 @@ def _word(text: str) -> str:
     return word
 
 
-def _written_dirs(spec: MemberSpec) -> list[str]:
+def _writable_dirs(spec: MemberSpec) -> list[str]:
     """Return the directories that etcd must be able to write: the data directory, and the parent of a separate WAL.
 
     etcd creates a WAL directory next to its final path and then renames it, so the parent must be writable. If that

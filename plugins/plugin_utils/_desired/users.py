@@ -18,9 +18,9 @@ from .variables import MemberSpec
 MAX_COMMON_NAME_BYTES = 64
 """The X.509 limit for a common name. The common name of a client certificate is the name of the etcd user."""
 
-_HIDDEN = "***"
+_MASK = "***"
 _STATES = ("present", "absent")
-_KNOWN = ("password", "certificate", *ACCESS, "state")
+_USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 
 
 def without_secrets(field: str, value: t.Any) -> t.Any:
@@ -30,7 +30,7 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
     unchanged.
     """
     if field.endswith("password"):
-        return _HIDDEN if value else ""
+        return _MASK if value else ""
     if field == "release_sources":
         try:
             return [without_password(url) if isinstance(url, str) else url for url in TYPES["list"](value)]
@@ -39,16 +39,16 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
     if field != "users":
         return value
     try:
-        return {str(name): _without_secrets(options) for name, options in to_dict(value).items()}
+        return {str(name): _mask_user_options(options) for name, options in to_dict(value).items()}
     except ValueError:
-        return _HIDDEN
+        return _MASK
 
 
-def _without_secrets(user: t.Any) -> t.Any:
+def _mask_user_options(user: t.Any) -> t.Any:
     """Mask the password in one user's options, and all unknown options, which may be secrets too."""
     if not isinstance(user, dict):
-        return _HIDDEN if user else None
-    return {name: value if value in (None, "") or name in _KNOWN[1:] else _HIDDEN for name, value in user.items()}
+        return _MASK if user else None
+    return {name: value if value in (None, "") or name in _USER_OPTIONS[1:] else _MASK for name, value in user.items()}
 
 
 def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
@@ -60,7 +60,7 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
     return users
 
 
-def user_faults(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
+def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster."""
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
@@ -78,7 +78,7 @@ def user_faults(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
             problem = "is the user that the playbooks log in as (etcd_auth_user), which needs the role root."
             yield ValidationError(f"etcd_users: {name}", problem, "Remove it, or log in as another user.")
             continue
-        for problem, remedy in _faults(name, options):
+        for problem, remedy in _user_problems(name, options):
             yield ValidationError(f"etcd_users: {name}", problem, remedy)
 
 
@@ -93,7 +93,7 @@ def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
             )
 
 
-def _faults(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
+def _user_problems(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
     """Yield a problem and its remedy for each error in one entry of ``etcd_users``."""
     if name == ROOT:
         yield "is not managed here.", "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that."
@@ -101,9 +101,9 @@ def _faults(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
     if not isinstance(options, dict):
         yield "is not a dictionary.", "Write it like {password: SECRET, readwrite: [/app/*]}."
         return
-    unknown = [str(key) for key in options if key not in _KNOWN]
+    unknown = [str(key) for key in options if key not in _USER_OPTIONS]
     if unknown:
-        yield f"has {', '.join(unknown)}, which is not known.", f"Choose from: {', '.join(_KNOWN)}."
+        yield f"has {', '.join(unknown)}, which is not known.", f"Choose from: {', '.join(_USER_OPTIONS)}."
     state = options.get("state", "present")
     if state not in _STATES:
         yield f"has the state {state!r}, which is not known.", f"Choose one of: {', '.join(_STATES)}."

@@ -21,22 +21,22 @@ from . import setting_rules
 from .datacenters import check_datacenters
 from .errors import invalid
 from .parse import variables_of_fields
-from .unit import LISTENING, machine_needs
-from .users import user_faults, user_warnings
-from .validate_host import as_directory, check_host, data_dir_of, is_inside
+from .unit import LISTENING, host_warnings
+from .users import check_users, user_warnings
+from .validate_host import as_directory, check_host, effective_data_dir, is_inside
 from .variables import (
     Connections,
     MemberSpec,
-    listeners_of,
+    member_settings,
     own_settings,
+    parse_listeners,
     peer_listeners,
     peer_url,
-    settings_of,
     str_list,
 )
 
 # The fields that must be equal on all members of a cluster.
-_COMMON = (
+_CLUSTER_WIDE_FIELDS = (
     *("bootstrap", "token", "discovery_protocol", "discovery_size", "dns_domain", "dns_service_name", "tls", "tls_dir"),
     *("upgrade_through", "allow_downgrade", "allow_downtime", "remove", "replace", "replace_lost", "switchover_to"),
     *("failover_to", "restore", "restore_keys", "allow_data_loss", "destroy", "destroy_data"),
@@ -57,12 +57,12 @@ def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
         dataclasses.replace(error, subject=f"{', '.join(hosts)}: {error.subject}") for error, hosts in alike.items()
     ]
     errors += _check_agreement(specs)
-    errors += user_faults(specs)
-    specs, mistaken = _apart(specs)
+    errors += check_users(specs)
+    specs, mistaken = _separate_duplicates(specs)
     errors += [error for _clusters, error in mistaken]
     errors += _check_unique(specs, "the name", "etcd_name", [spec.name for spec in specs])
     errors += _check_unique(specs, "the peer URL", "etcd_address, etcd_peer_port", [peer_url(spec) for spec in specs])
-    for first, second in itertools.combinations(map(_resources_of, specs), 2):
+    for first, second in itertools.combinations(map(_machine_resources, specs), 2):
         errors += _check_shared_machine(first, second)
     return tuple(dict.fromkeys(errors))
 
@@ -74,10 +74,10 @@ def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationE
     """
     errors_by_cluster: dict[str, dict[ValidationError, None]] = {}
     resources_by_machine: dict[str, list[_Resources]] = {}
-    shared_records = _shared_records(specs)
-    specs, mistaken = _apart(specs)
+    shared_records = _find_shared_srv_records(specs)
+    specs, mistaken = _separate_duplicates(specs)
     for spec in specs:
-        resources_by_machine.setdefault(spec.machine, []).append(_resources_of(spec))
+        resources_by_machine.setdefault(spec.machine, []).append(_machine_resources(spec))
     for resources in resources_by_machine.values():
         for first, second in itertools.combinations(resources, 2):
             for error in _check_shared_machine(first, second) if first.cluster != second.cluster else ():
@@ -141,7 +141,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     for spec in specs:
         version = Version.parse(spec.version)
         defaults = own_settings(dataclasses.replace(spec, connections=Connections()))
-        texts = (*setting_rules.warnings(spec.settings, version, defaults), *machine_needs(spec))
+        texts = (*setting_rules.warnings(spec.settings, version, defaults), *host_warnings(spec))
         yield from (f"{spec.host}: {text}" for text in texts)
 
 
@@ -160,7 +160,7 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
 def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield an error for each cluster-wide variable whose value differs between members."""
     variables = variables_of_fields({})
-    for attribute in _COMMON:
+    for attribute in _CLUSTER_WIDE_FIELDS:
         values: dict[t.Any, list[str]] = {}
         for spec in specs:
             values.setdefault(getattr(spec, attribute), []).append(spec.host)
@@ -197,7 +197,7 @@ def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
             yield invalid("listeners/loopback", name, url=peer_url(spec))
 
 
-def _shared_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[tuple[str, ...], ValidationError]]:
+def _find_shared_srv_records(specs: t.Iterable[MemberSpec]) -> t.Iterator[tuple[tuple[str, ...], ValidationError]]:
     """Yield the cluster names and an error for each group of clusters that use the same SRV records.
 
     etcd would treat all of their hosts as members of one cluster.
@@ -242,7 +242,9 @@ def _other_addresses(specs: t.Sequence[MemberSpec]) -> str:
     return "; ".join(f"{host} has {', '.join(others)}" for host, others in addresses.items())
 
 
-def _apart(specs: t.Sequence[MemberSpec]) -> tuple[list[MemberSpec], list[tuple[set[str], ValidationError]]]:
+def _separate_duplicates(
+    specs: t.Sequence[MemberSpec],
+) -> tuple[list[MemberSpec], list[tuple[set[str], ValidationError]]]:
     """Remove the specs that duplicate an earlier spec's machine, ports, service and directories.
 
     Such hosts are the same machine by mistake. Return the remaining specs, and the cluster names and an error for each
@@ -250,7 +252,7 @@ def _apart(specs: t.Sequence[MemberSpec]) -> tuple[list[MemberSpec], list[tuple[
     """
     alike: dict[_Resources, list[MemberSpec]] = {}
     for spec in specs:
-        resources = _resources_of(spec)
+        resources = _machine_resources(spec)
         # Ignore the listen addresses: duplicates may listen on different addresses of the machine.
         alike.setdefault(resources._replace(host="", cluster="", listens=frozenset()), []).append(spec)
     errors = []
@@ -284,9 +286,11 @@ class _Resources(t.NamedTuple):
     data_dirs: tuple[str, ...]
 
 
-def _resources_of(spec: MemberSpec) -> _Resources:
+def _machine_resources(spec: MemberSpec) -> _Resources:
     """Collect the listeners, service and directories that a spec's server occupies on its machine."""
-    listens = frozenset((listener.host, listener.port) for name in LISTENING for listener in listeners_of(spec, name))
+    listens = frozenset(
+        (listener.host, listener.port) for name in LISTENING for listener in parse_listeners(spec, name)
+    )
     return _Resources(
         spec.host,
         spec.cluster,
@@ -331,7 +335,7 @@ def _service_key(spec: MemberSpec) -> tuple[str, str, str]:
 
 def _data_directories(spec: MemberSpec) -> list[str]:
     """Return the data directory, and the WAL directory if it is outside the data directory."""
-    directories = [data_dir_of(spec)]
+    directories = [effective_data_dir(spec)]
     if spec.settings.get("wal-dir") and not is_inside(str(spec.settings["wal-dir"]), directories[0]):
         directories.append(str(spec.settings["wal-dir"]))
     return directories
@@ -339,5 +343,5 @@ def _data_directories(spec: MemberSpec) -> list[str]:
 
 def _serves_without_tls(spec: MemberSpec) -> bool:
     """Return whether the server listens for clients with plain HTTP on an address other than loopback."""
-    urls = str_list(settings_of(spec).get("listen-client-urls"))
+    urls = str_list(member_settings(spec).get("listen-client-urls"))
     return any(url.startswith("http://") and not is_loopback(host_of(url)) for url in urls)

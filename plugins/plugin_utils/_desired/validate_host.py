@@ -29,7 +29,7 @@ NETWORKS = ("host", "bridge")
 INSTALLS = ("release", "package", "existing")
 BOOTSTRAPS = ("static", "discovery", "dns")
 # Options of docker run and podman run that the unit sets itself, to find and run its container.
-_OWN_OPTIONS = frozenset(
+_RESERVED_OPTIONS = frozenset(
     ("--name", "--rm", "--detach", "-d", "--entrypoint", "--user", "-u", "--restart", "--cgroups", "--sdnotify")
 )
 
@@ -37,7 +37,7 @@ _SERVICE = re.compile(r"[A-Za-z0-9:_.@-]+\Z")
 _ACCOUNT = re.compile(r"[A-Za-z_][A-Za-z0-9_.-]{0,30}\Z")
 _SPECIAL_CHARACTERS = re.compile(r"[\s\"'`$%\\;&|<>(){}\[\]*?#!~]")
 _MOUNTABLE = re.compile(r"/[A-Za-z0-9/._@+-]*\Z")
-_VARIABLES_OF_NEEDED = {
+_REQUIRED_SETTINGS = {
     "data-dir": "etcd_data_dir",
     "listen-peer-urls": "etcd_listen_address and etcd_peer_port",
     "listen-client-urls": "etcd_listen_address and etcd_client_port",
@@ -52,7 +52,7 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
 
     :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
-    yield from _check_words(spec)
+    yield from _check_names_and_choices(spec)
     yield from _check_advertised(spec, alone=alone)
     if spec.listen_address and ip_of(spec.listen_address) is None:
         yield invalid("etcd_listen_address", listen_address=spec.listen_address)
@@ -67,7 +67,7 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     yield from _check_bootstrap(spec)
 
 
-def dns_faults(
+def check_dns_variables(
     *, domain: str, service_name: str, address: str, addresses: t.Sequence[str]
 ) -> t.Iterator[ValidationError]:
     """Yield the errors in the variables from which a host's DNS records are built."""
@@ -88,7 +88,7 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in the variables for a bootstrap by DNS or by a discovery service."""
     version = Version.parse_or_none(spec.version)
     if spec.bootstrap == "dns":
-        yield from dns_faults(
+        yield from check_dns_variables(
             domain=spec.dns_domain,
             service_name=spec.dns_service_name,
             address=spec.address,
@@ -106,10 +106,10 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
         yield invalid("etcd_discovery_protocol/too-old", version=version)
     if spec.discovery_size < 0:
         yield invalid("etcd_discovery_size", discovery_size=spec.discovery_size)
-    yield from _check_registry(spec)
+    yield from _check_discovery_service(spec)
 
 
-def _check_registry(spec: MemberSpec) -> t.Iterator[ValidationError]:
+def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in the discovery service's URLs and in the discovery token."""
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
@@ -128,7 +128,7 @@ def _check_registry(spec: MemberSpec) -> t.Iterator[ValidationError]:
             yield ValidationError(variable, error.message, error.remedy)
 
 
-def _check_words(spec: MemberSpec) -> t.Iterator[ValidationError]:
+def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens."""
     for variable, value, choices in (
         ("etcd_bootstrap", spec.bootstrap, BOOTSTRAPS),
@@ -181,7 +181,7 @@ def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
 def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """Yield an error for each configured address that other hosts must connect to but cannot, such as ``0.0.0.0``.
 
-    The syntax of names for DNS records is left to ``dns_faults``.
+    The syntax of names for DNS records is left to ``check_dns_variables``.
     """
     by_dns = spec.bootstrap == "dns"
     advertised: tuple[tuple[str, t.Iterable[str], str], ...] = (
@@ -231,20 +231,20 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
         ("etcd_data_dir", spec.data_dir),
         ("etcd_config_dir", spec.config_dir),
         *([] if spec.contained else [("etcd_release_path", spec.release)]),
-        *_written_paths(spec),
+        *_writable_paths(spec),
     ):
         yield from check_directory(variable, path)
     if spec.deployment == "systemd":
         wal_dir = str(spec.settings.get("wal-dir") or "")
-        for variable, path in (("etcd_data_dir", data_dir_of(spec)), ("etcd_settings: wal-dir", wal_dir)):
+        for variable, path in (("etcd_data_dir", effective_data_dir(spec)), ("etcd_settings: wal-dir", wal_dir)):
             hidden = hidden_directory(path)
             if hidden:
                 yield invalid("directory/hidden", variable, path=path, hidden=hidden)
-    if is_inside(spec.config_dir, data_dir_of(spec)):
-        yield invalid("etcd_config_dir", config_dir=spec.config_dir, data_dir=data_dir_of(spec))
+    if is_inside(spec.config_dir, effective_data_dir(spec)):
+        yield invalid("etcd_config_dir", config_dir=spec.config_dir, data_dir=effective_data_dir(spec))
 
 
-def _written_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
+def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
     """Yield the variable and the path for each WAL directory or log file that the systemd unit makes writable."""
     if spec.deployment == "systemd":
         for name in ("wal-dir", "log-outputs"):
@@ -277,7 +277,7 @@ def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
     if spec.container_network not in NETWORKS:
         yield invalid("choice", "etcd_container_network", value=spec.container_network, choices=", ".join(NETWORKS))
     for variable, path in (
-        ("etcd_data_dir", data_dir_of(spec)),
+        ("etcd_data_dir", effective_data_dir(spec)),
         ("etcd_config_dir", spec.config_dir),
         ("etcd_settings: wal-dir", str(spec.settings.get("wal-dir") or "/wal")),
     ):
@@ -298,7 +298,7 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
         name = re.split(r"[=\s]", option.strip())[0]
         if not name.startswith("-") or re.search(r"[\x00-\x08\x0b-\x1f\x7f]", option):
             yield invalid("etcd_container_options/invalid", option=option)
-        elif name in _OWN_OPTIONS:
+        elif name in _RESERVED_OPTIONS:
             yield invalid("etcd_container_options/own", name=name)
 
 
@@ -323,13 +323,13 @@ def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]
             yield invalid("etcd_upgrade_through", through=through, lines=", ".join(LINES), example=RELEASES[1])
     for fault in setting_rules.validate(spec.settings, version, own_settings(spec)):
         yield ValidationError(f"etcd_settings: {fault.subject}", fault.problem, fault.remedy)
-    for name, variable in _VARIABLES_OF_NEEDED.items():
+    for name, variable in _REQUIRED_SETTINGS.items():
         if name in spec.settings and spec.settings[name] is None:
             problem = "cannot be unset: every member needs it."
             yield ValidationError(f"etcd_settings: {name}", problem, f"Remove it to use {variable}.")
 
 
-def data_dir_of(spec: MemberSpec) -> str:
+def effective_data_dir(spec: MemberSpec) -> str:
     """Return the data directory: the ``data-dir`` setting if it is set, or else ``etcd_data_dir``."""
     return str(spec.settings.get("data-dir") or spec.data_dir)
 

@@ -29,7 +29,7 @@ ANY_SOURCE = ("peer-skip-client-san-verification", "experimental-peer-skip-clien
 The second item is the setting's name before 3.6. No release starts if both names are set.
 """
 
-MOST_LEARNERS = 64
+MAX_LEARNERS = 64
 """The value of ``max-learners`` with two data centers.
 
 All members need the same limit, because members with different limits would have different member lists.
@@ -253,11 +253,11 @@ def own_settings(spec: MemberSpec) -> dict[str, object]:
         **(_tls_settings(spec) if spec.connections.files else {}),
         **({READS_NEWER_DATA: True} if spec.newer_data else {}),
         # A member replays its WAL when it starts, and exits if that has more learners than the limit allows.
-        **({"max-learners": MOST_LEARNERS} if spec.datacenter or spec.had_learners else {}),
+        **({"max-learners": MAX_LEARNERS} if spec.datacenter or spec.had_learners else {}),
     }
 
 
-def settings_of(spec: MemberSpec) -> dict[str, object]:
+def member_settings(spec: MemberSpec) -> dict[str, object]:
     """Return all settings of a member: the role's settings, overridden by ``etcd_settings``.
 
     A standby member serves clients on loopback only, because learners reject most requests and remote clients would
@@ -319,7 +319,7 @@ def peer_url(spec: MemberSpec) -> str:
     return _url(spec.address, spec.peer_port, "http" if best is None else best.scheme)
 
 
-def plain_name(name: str) -> str:
+def normalize_host_name(name: str) -> str:
     """Normalize a host name to lower case without a trailing dot.
 
     The spelling matters because etcd derives IDs from the names in DNS records.
@@ -356,13 +356,13 @@ class DesiredListener(t.NamedTuple):
     port: int
 
 
-def listeners_of(spec: MemberSpec, name: str) -> list[DesiredListener]:
+def parse_listeners(spec: MemberSpec, name: str) -> list[DesiredListener]:
     """Parse the URLs of a member's setting, such as ``listen-peer-urls``, into listeners.
 
     URLs without a valid host and port are skipped. The validation of settings reports invalid URLs.
     """
     listeners = []
-    for url in str_list(settings_of(spec).get(name)):
+    for url in str_list(member_settings(spec).get(name)):
         with contextlib.suppress(ValueError):
             parts = urllib.parse.urlsplit(url.strip())
             if parts.hostname and parts.port:
@@ -372,7 +372,7 @@ def listeners_of(spec: MemberSpec, name: str) -> list[DesiredListener]:
 
 def peer_listeners(spec: MemberSpec) -> list[DesiredListener]:
     """Return the listeners in ``listen-peer-urls`` that use ``etcd_peer_port``."""
-    return [listener for listener in listeners_of(spec, "listen-peer-urls") if listener.port == spec.peer_port]
+    return [listener for listener in parse_listeners(spec, "listen-peer-urls") if listener.port == spec.peer_port]
 
 
 def _url(address: str, port: int, scheme: str = "http") -> str:
@@ -383,12 +383,12 @@ def _url(address: str, port: int, scheme: str = "http") -> str:
 # --- The identity of the cluster that hosts belong to ---
 
 
-def ids_of(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
+def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
     """Return the current ID of the hosts' cluster, followed by the previous IDs that its hosts have recorded.
 
     A host may have leftover data of another cluster, so the current ID is the ID that most hosts have.
     """
-    counted = collections.Counter(filter(None, map(cluster_id_of, observed)))
+    counted = collections.Counter(filter(None, map(observed_cluster_id, observed)))
     present = counted.most_common(1)[0][0] if counted else ""
     remembered = [former for host in observed if present in host.data.ids for former in host.data.ids]
     return tuple(filter(None, dict.fromkeys([present, *remembered])))
@@ -400,7 +400,7 @@ def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
     The addresses and names come from the specs, and from the data and member lists of hosts with the current cluster
     ID.
     """
-    ids = ids_of([observed[spec.host] for spec in specs])
+    ids = cluster_id_history([observed[spec.host] for spec in specs])
     urls = [
         f"http://{bracketed(address)}:{spec.peer_port}"
         for spec in specs
@@ -410,7 +410,7 @@ def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
     names = [spec.name for spec in specs]
     for spec in specs:
         host = observed[spec.host]
-        if ids and cluster_id_of(host) == ids[0]:
+        if ids and observed_cluster_id(host) == ids[0]:
             members = (host.local.members or host.local.last_known or ()) if host.local is not None else ()
             urls += [url for listed in host.data.peer_urls.values() for url in listed]
             urls += [url for member in members for url in member.peer_urls]
@@ -418,7 +418,7 @@ def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
     return Identity(known_ids(ids), tuple(sorted(peer_addresses(urls))), tuple(sorted(set(names))))
 
 
-def cluster_id_of(host: ObservedHost) -> str:
+def observed_cluster_id(host: ObservedHost) -> str:
     """Return the cluster ID that a host's server reports, or else the cluster ID in its data.
 
     Return an empty string for an unused server that only a package has started.

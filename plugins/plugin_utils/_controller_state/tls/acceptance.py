@@ -41,20 +41,20 @@ with contextlib.suppress(ImportError):  # see the same import in certificates.py
     _NAMES_KNOWN_TO_GO = (x509.DNSName, x509.IPAddress, x509.RFC822Name, x509.UniformResourceIdentifier)
 
 _CURVES = ("secp224r1", "secp256r1", "secp384r1", "secp521r1")
-_LEAST_RSA = 2048  # required by OpenSSL's security level 2, which distributions set
+_MIN_RSA_KEY_BITS = 2048  # required by OpenSSL's security level 2, which distributions set
 _RSA_PSS = "1.2.840.113549.1.1.10"
 _BROKEN_DIGESTS = ("md5", "sha1")
 
 E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
-def unreadable(certificate: x509.Certificate) -> str:
+def parsing_problem(certificate: x509.Certificate) -> str:
     """Return why etcd would fail to parse this certificate at startup, or an empty string if etcd can parse it."""
     if certificate.serial_number < 0:
         return "its serial number is negative"
     for extension in certificate.extensions:
         if extension.critical and extension.oid in _NEVER_CRITICAL:
-            return f"its extension {_name_of(extension)} is marked as critical"
+            return f"its extension {_extension_name(extension)} is marked as critical"
         if isinstance(extension.value, x509.NameConstraints):
             uris = [name for name in _subtrees(extension.value) if isinstance(name, x509.UniformResourceIdentifier)]
             if any(ip_of(uri.value) for uri in uris):
@@ -64,12 +64,12 @@ def unreadable(certificate: x509.Certificate) -> str:
 
 def signing_problem(authority: x509.Certificate) -> str:
     """Return why members would reject certificates that this CA signs, or an empty string if they accept them."""
-    return unreadable(authority) or _extension_problem(authority) or _key_problem(authority)
+    return parsing_problem(authority) or _extension_problem(authority) or _key_problem(authority)
 
 
 def _extension_problem(authority: x509.Certificate) -> str:
     """Return why a CA's subject or extensions make it unusable for members, or an empty string."""
-    usage, purposes = extension_of(authority, x509.KeyUsage), extension_of(authority, x509.ExtendedKeyUsage)
+    usage, purposes = find_extension(authority, x509.KeyUsage), find_extension(authority, x509.ExtendedKeyUsage)
     if not authority.subject.rdns:
         return "it has no name"
     if usage is not None and not usage.key_cert_sign:
@@ -78,7 +78,7 @@ def _extension_problem(authority: x509.Certificate) -> str:
         return "its extended key usage does not include both servers and clients, and a member is both"
     for extension in authority.extensions:
         if extension.critical and not _is_known_to_go(extension):
-            return f"etcd does not support its extension {_name_of(extension)}, which is marked as critical"
+            return f"etcd does not support its extension {_extension_name(extension)}, which is marked as critical"
     return ""
 
 
@@ -98,8 +98,8 @@ def _key_problem(authority: x509.Certificate) -> str:
         kind = getattr(authority, "public_key_algorithm_oid", None)  # since version 43 of cryptography
         if kind is not None and kind.dotted_string == _RSA_PSS:
             return "etcd does not support keys that are only for RSA-PSS"
-        if key.key_size < _LEAST_RSA:
-            return f"its RSA key has {key.key_size:,} bits, and needs {_LEAST_RSA:,}"
+        if key.key_size < _MIN_RSA_KEY_BITS:
+            return f"its RSA key has {key.key_size:,} bits, and needs {_MIN_RSA_KEY_BITS:,}"
         return ""
     has_curve = isinstance(key, ec.EllipticCurvePublicKey) and key.curve.name in _CURVES
     if not has_curve and not isinstance(key, ed25519.Ed25519PublicKey):
@@ -114,7 +114,7 @@ def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
 
     :param connects: whether the member also uses the certificate as a client certificate.
     """
-    problem, usages = unreadable(certificate), extension_of(certificate, x509.ExtendedKeyUsage)
+    problem, usages = parsing_problem(certificate), find_extension(certificate, x509.ExtendedKeyUsage)
     if problem:
         return f"cannot be read by etcd: {problem}"
     digest = certificate.signature_hash_algorithm
@@ -129,19 +129,19 @@ def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
 
 def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:
     """Yield the host names and addresses for which a CA's name constraints forbid certificates."""
-    constraints = extension_of(authority, x509.NameConstraints)
+    constraints = find_extension(authority, x509.NameConstraints)
     if constraints is None:
         return
     permitted, excluded = constraints.permitted_subtrees or (), constraints.excluded_subtrees or ()
     for name in names:
         general = general_name(name)
         same_kind = [subtree for subtree in permitted if isinstance(subtree, type(general))]
-        is_permitted = not same_kind or _is_below(general, same_kind)
-        if not is_permitted or _is_below(general, excluded) or _may_be_below(general, excluded):
+        is_permitted = not same_kind or _is_in_subtrees(general, same_kind)
+        if not is_permitted or _is_in_subtrees(general, excluded) or _wildcard_matches_subtree(general, excluded):
             yield name
 
 
-def _is_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
+def _is_in_subtrees(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
     """Return whether a name is within any of the subtrees of a name constraint.
 
     A domain with a leading dot matches only its subdomains.
@@ -157,14 +157,14 @@ def _is_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) ->
     return False
 
 
-def _may_be_below(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
+def _wildcard_matches_subtree(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
     """Return whether a wildcard name, such as ``*.example.com``, matches the domain of any of the subtrees."""
     domains = {subtree.value.lower().lstrip(".") for subtree in subtrees if isinstance(subtree, x509.DNSName)}
     parent = name.value.lower()[2:] if isinstance(name, x509.DNSName) and name.value.startswith("*.") else ""
     return bool(parent) and parent in {domain.partition(".")[2] for domain in domains}
 
 
-def extension_of(certificate: x509.Certificate, kind: type[E]) -> E | None:
+def find_extension(certificate: x509.Certificate, kind: type[E]) -> E | None:
     """Return the value of a certificate's extension of the class ``kind``, or ``None`` if it has no such extension."""
     try:
         return certificate.extensions.get_extension_for_class(kind).value
@@ -185,7 +185,7 @@ def _subtrees(constraints: x509.NameConstraints) -> tuple[x509.GeneralName, ...]
     return (*(constraints.permitted_subtrees or ()), *(constraints.excluded_subtrees or ()))
 
 
-def _name_of(extension: x509.Extension[t.Any]) -> str:
+def _extension_name(extension: x509.Extension[t.Any]) -> str:
     """Return the name of an extension, or its dotted OID if the name is unknown."""
     name = getattr(extension.oid, "_name", "")
     return extension.oid.dotted_string if name in ("", "Unknown OID") else name

@@ -20,7 +20,7 @@ import typing as t
 
 from ....module_utils._core.address import ip_of
 from ..._desired.errors import fatal
-from .acceptance import extension_of, general_name, rejected_names, signing_problem
+from .acceptance import find_extension, general_name, rejected_names, signing_problem
 
 # ansible-core depends on cryptography, but tools that only read the documentation may lack it.
 with contextlib.suppress(ImportError):
@@ -33,14 +33,14 @@ with contextlib.suppress(ImportError):
     # A turn loads the same key for each host, and validating an RSA key takes as long as signing with it.
     _read_key = functools.lru_cache(maxsize=16)(serialization.load_pem_private_key)
 
-AUTHORITY_LIFE = dt.timedelta(days=20 * 365)
-LIFE = dt.timedelta(days=3 * 365)
+CA_LIFETIME = dt.timedelta(days=20 * 365)
+CERTIFICATE_LIFETIME = dt.timedelta(days=3 * 365)
 # Certificates are backdated, because the clocks of hosts differ and some are only set after the first start.
-EARLIER = dt.timedelta(days=1)
+CLOCK_SKEW_ALLOWANCE = dt.timedelta(days=1)
 
-_LONGEST_NAME = 48  # a common name has at most 64 bytes, and a digest is appended
+_MAX_CA_NAME_BYTES = 48  # a common name has at most 64 bytes, and a digest is appended
 
-_SERIALS = 2**159  # a serial number is a signed integer of at most 20 bytes
+_SERIAL_NUMBER_LIMIT = 2**159  # a serial number is a signed integer of at most 20 bytes
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 
 
@@ -65,15 +65,15 @@ def make_authority(name: str, now: dt.datetime) -> Authority:
     """
     key = ec.generate_private_key(ec.SECP256R1())
     public_key = key.public_key()
-    short = name.encode()[:_LONGEST_NAME].decode(errors="ignore")
-    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"{short} {_unique(public_key)}")])
+    short = name.encode()[:_MAX_CA_NAME_BYTES].decode(errors="ignore")
+    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"{short} {_key_fingerprint(public_key)}")])
     own = _Identity(subject, public_key, x509.SubjectKeyIdentifier.from_public_key(public_key))
-    return Authority(_authority_certificate(own, own, key, now, AUTHORITY_LIFE), key)
+    return Authority(_build_ca_certificate(own, own, key, now, CA_LIFETIME), key)
 
 
 def is_generated(authority: x509.Certificate) -> bool:
     """Return whether ``make_authority`` generated this CA, judging by the key digest in its common name."""
-    return common_name(authority).endswith(f" {_unique(authority.public_key())}")
+    return common_name(authority).endswith(f" {_key_fingerprint(authority.public_key())}")
 
 
 def renewed(authority: Authority, now: dt.datetime) -> Authority:
@@ -83,16 +83,16 @@ def renewed(authority: Authority, now: dt.datetime) -> Authority:
     serial number is kept, because certificates from some tools refer to it and OpenSSL compares it.
     """
     former = authority.certificate
-    own = _identity_of(former)
+    own = _ca_identity(former)
     limits = [
         item for item in former.extensions if isinstance(item.value, (x509.NameConstraints, x509.ExtendedKeyUsage))
     ]
-    certificate = _authority_certificate(
+    certificate = _build_ca_certificate(
         own,
         own,
         authority.key,
         now,
-        AUTHORITY_LIFE,
+        CA_LIFETIME,
         path_length=_path_length(former),
         serial=former.serial_number,
         limits=limits,
@@ -106,12 +106,12 @@ def cross_sign(authority: Authority, successor: Authority, now: dt.datetime) -> 
     With this certificate in the chain, clients that trust only the old CA accept certificates from the new CA.
     """
     old = authority.certificate
-    return _authority_certificate(
-        _identity_of(successor.certificate), _identity_of(old), authority.key, now, not_after(old) - now
+    return _build_ca_certificate(
+        _ca_identity(successor.certificate), _ca_identity(old), authority.key, now, not_after(old) - now
     )
 
 
-def accepts_successor(chain: t.Sequence[x509.Certificate]) -> bool:
+def can_cross_sign(chain: t.Sequence[x509.Certificate]) -> bool:
     """Return whether the path length constraints of a CA and its issuers allow the CA to cross-sign another CA.
 
     Many CAs of companies and tools have a path length of 0, so they can only sign server and client certificates.
@@ -144,7 +144,7 @@ def _with_issuers(chain: t.Sequence[x509.Certificate]) -> list[x509.Certificate]
 
 def _path_length(authority: x509.Certificate) -> int | None:
     """Return how many intermediate CAs may follow this CA in a chain, or ``None`` if there is no limit."""
-    constraints = extension_of(authority, x509.BasicConstraints)
+    constraints = find_extension(authority, x509.BasicConstraints)
     return constraints.path_length if constraints else None
 
 
@@ -169,24 +169,24 @@ def sign(
     check_names(authority.certificate, names)
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)] if common_name else [])
     usages = [ExtendedKeyUsageOID.CLIENT_AUTH, *([ExtendedKeyUsageOID.SERVER_AUTH] if server else [])]
-    until = min(now + LIFE, not_after(authority.certificate))
+    until = min(now + CERTIFICATE_LIFETIME, not_after(authority.certificate))
     builder = (
         x509.CertificateBuilder()
         .subject_name(subject)
         .issuer_name(authority.certificate.subject)
         .public_key(serialization.load_pem_public_key(public_key.encode()))  # type: ignore[arg-type]
         .serial_number(x509.random_serial_number())
-        .not_valid_before(max(now - EARLIER, not_before(authority.certificate)))
+        .not_valid_before(max(now - CLOCK_SKEW_ALLOWANCE, not_before(authority.certificate)))
         .not_valid_after(until)
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_key_usage(digital_signature=True), critical=True)
         .add_extension(x509.ExtendedKeyUsage(usages), critical=False)
-        .add_extension(_authority_key(authority.certificate), critical=False)
+        .add_extension(_authority_key_identifier(authority.certificate), critical=False)
     )
     alternatives = [general_name(name) for name in names]
     if alternatives:
         builder = builder.add_extension(x509.SubjectAlternativeName(alternatives), critical=not common_name)
-    return "".join(map(to_pem, (builder.sign(authority.key, _digest_for(authority.key)), *authority.chain)))
+    return "".join(map(to_pem, (builder.sign(authority.key, _signature_hash(authority.key)), *authority.chain)))
 
 
 # --- reading ------------------------------------------------------------------------------------------------------
@@ -226,31 +226,31 @@ def read_authority(certificates: str, key: str, now: dt.datetime, *, path: str) 
 
     :param certificates: the CA's own certificate, optionally followed by its issuers.
     :param path: the name of the certificate file, for messages.
-    :raises InvalidInput: a file cannot be parsed, ``check_authority`` rejects the CA, or the key does not match.
+    :raises InvalidInput: a file cannot be parsed, ``check_ca`` rejects the CA, or the key does not match.
     """
     try:
         chain = read_certificates(certificates)
     except ValueError as error:
         raise fatal("authority/no-certificate", path=path, error=error) from error
     certificate = chain[0]
-    check_authority(certificate, now, path=path)
+    check_ca(certificate, now, path=path)
     try:
         private = _read_key(key.encode(), None)
     except (ValueError, TypeError, UnsupportedAlgorithm) as error:
         raise fatal("authority/unreadable-key", path=path, error=error) from error
-    if _public(private.public_key()) != _public(certificate.public_key()):
+    if _public_key_der(private.public_key()) != _public_key_der(certificate.public_key()):
         raise fatal("authority/other-key", path=path)
     return Authority(certificate, private, intermediates(chain))
 
 
-def check_authority(certificate: x509.Certificate, now: dt.datetime, *, path: str) -> None:
+def check_ca(certificate: x509.Certificate, now: dt.datetime, *, path: str) -> None:
     """Check that a certificate belongs to a CA that is valid now and whose certificates members would accept.
 
     :param path: the name of the certificate file, for messages.
     :raises InvalidInput: the CA cannot be used.
     """
     try:
-        constraints = extension_of(certificate, x509.BasicConstraints)
+        constraints = find_extension(certificate, x509.BasicConstraints)
     except ValueError as error:
         raise fatal("authority/no-certificate", path=path, error=error) from error
     if constraints is None or not constraints.ca:
@@ -346,14 +346,14 @@ def has_key(text: str, public_key: str) -> bool:
     :raises ValueError: the certificate or the key cannot be parsed.
     """
     key = serialization.load_pem_public_key(public_key.encode())
-    return _public(read_certificates(text)[0].public_key()) == _public(key)
+    return _public_key_der(read_certificates(text)[0].public_key()) == _public_key_der(key)
 
 
 def is_pair(text: str | None, private_key: str | None) -> bool:
     """Return whether a PEM certificate and a PEM private key both exist, can be parsed, and match."""
     try:
         key = _read_key((private_key or "").encode(), None)
-        return _public(read_certificates(text or "")[0].public_key()) == _public(key.public_key())
+        return _public_key_der(read_certificates(text or "")[0].public_key()) == _public_key_der(key.public_key())
     except (ValueError, TypeError, UnsupportedAlgorithm):
         return False
 
@@ -383,10 +383,10 @@ def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> boo
 
     The signature is not verified; ``has_issued`` does that.
     """
-    named = extension_of(certificate, x509.AuthorityKeyIdentifier)
+    named = find_extension(certificate, x509.AuthorityKeyIdentifier)
     if named is None or named.key_identifier is None:
         return certificate.issuer == authority.subject
-    return bool(named.key_identifier == _authority_key(authority).key_identifier)
+    return bool(named.key_identifier == _authority_key_identifier(authority).key_identifier)
 
 
 def issuer_name(text: str) -> str:
@@ -428,7 +428,7 @@ def _verify_signature(authority: x509.Certificate, certificate: x509.Certificate
 
 def is_for_servers(certificate: x509.Certificate) -> bool:
     """Return whether a server can present the certificate. The certificates of applications are for clients only."""
-    usages = extension_of(certificate, x509.ExtendedKeyUsage)
+    usages = find_extension(certificate, x509.ExtendedKeyUsage)
     serving = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
     return usages is None or not serving.isdisjoint(usages)
 
@@ -440,12 +440,12 @@ def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool
     differently.
     """
     same_name = certificate.subject.public_bytes() == other.subject.public_bytes()
-    return same_name and _public(certificate.public_key()) == _public(other.public_key())
+    return same_name and _public_key_der(certificate.public_key()) == _public_key_der(other.public_key())
 
 
 def names_of(certificate: x509.Certificate) -> set[str]:
     """Return the DNS names and IP addresses in a certificate's subject alternative names."""
-    alternative_names = extension_of(certificate, x509.SubjectAlternativeName)
+    alternative_names = find_extension(certificate, x509.SubjectAlternativeName)
     if alternative_names is None:
         return set()
     return {
@@ -485,12 +485,12 @@ class _Identity(t.NamedTuple):
     key_identifier: x509.SubjectKeyIdentifier
 
 
-def _identity_of(authority: x509.Certificate) -> _Identity:
+def _ca_identity(authority: x509.Certificate) -> _Identity:
     """Return the subject, public key and key identifier of a CA certificate."""
     return _Identity(authority.subject, authority.public_key(), _key_identifier(authority))
 
 
-def _authority_certificate(
+def _build_ca_certificate(
     subject: _Identity,
     issuer: _Identity,
     issuer_key: t.Any,
@@ -512,8 +512,8 @@ def _authority_certificate(
         .subject_name(subject.name)
         .issuer_name(issuer.name)
         .public_key(subject.public_key)
-        .serial_number(serial if 0 < serial < _SERIALS else x509.random_serial_number())
-        .not_valid_before(now - EARLIER)
+        .serial_number(serial if 0 < serial < _SERIAL_NUMBER_LIMIT else x509.random_serial_number())
+        .not_valid_before(now - CLOCK_SKEW_ALLOWANCE)
         .not_valid_after(now + life)
         .add_extension(x509.BasicConstraints(ca=True, path_length=path_length), critical=True)
         .add_extension(_key_usage(key_cert_sign=True, crl_sign=True), critical=True)
@@ -522,22 +522,22 @@ def _authority_certificate(
     )
     for limit in limits:
         builder = builder.add_extension(limit.value, critical=limit.critical)
-    return builder.sign(issuer_key, _digest_for(issuer_key))
+    return builder.sign(issuer_key, _signature_hash(issuer_key))
 
 
-def _digest_for(key: t.Any) -> hashes.SHA256 | None:
+def _signature_hash(key: t.Any) -> hashes.SHA256 | None:
     """Return the hash algorithm for signing with a key: SHA-256, or ``None`` for Ed25519, which takes no algorithm."""
     return None if isinstance(key, ed25519.Ed25519PrivateKey) else hashes.SHA256()
 
 
-def _authority_key(certificate: x509.Certificate) -> x509.AuthorityKeyIdentifier:
+def _authority_key_identifier(certificate: x509.Certificate) -> x509.AuthorityKeyIdentifier:
     """Return the authority key identifier extension for certificates that this CA issues."""
     return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(_key_identifier(certificate))
 
 
 def _key_identifier(certificate: x509.Certificate) -> x509.SubjectKeyIdentifier:
     """Return a certificate's subject key identifier, or derive it from the public key if the extension is missing."""
-    own = extension_of(certificate, x509.SubjectKeyIdentifier)
+    own = find_extension(certificate, x509.SubjectKeyIdentifier)
     return own or x509.SubjectKeyIdentifier.from_public_key(certificate.public_key())
 
 
@@ -557,12 +557,12 @@ def _key_usage(**used: bool) -> x509.KeyUsage:
     return x509.KeyUsage(**{name: used.get(name, False) for name in usages})
 
 
-def _unique(key: t.Any) -> str:
+def _key_fingerprint(key: t.Any) -> str:
     """Return the first 8 hex digits of a public key's SHA-256 digest, which make a generated CA's name unique."""
-    return hashlib.sha256(_public(key)).hexdigest()[:8]
+    return hashlib.sha256(_public_key_der(key)).hexdigest()[:8]
 
 
-def _public(key: t.Any) -> bytes:
+def _public_key_der(key: t.Any) -> bytes:
     """Serialize a public key in DER format."""
     encoded: bytes = key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     return encoded

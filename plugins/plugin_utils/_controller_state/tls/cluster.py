@@ -12,7 +12,7 @@ import typing as t
 
 from ....module_utils._core.model import ObservedCertificate, ObservedHost
 from ....module_utils._core.settings.certificate_names import is_authority
-from ..._desired.tls import environment_of, is_managed
+from ..._desired.tls import is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
 from .directory import CLIENTS, PEERS, Trusts
@@ -80,12 +80,12 @@ def needed(
     reasons: dict[str, str] = {}
     expired = False
     names = certificate_names(specs, observed, trusts)
-    first = not any(environment_of(observed[spec.host]) for spec in specs)
+    first = not any(server_environment(observed[spec.host]) for spec in specs)
     for spec in specs:
         host = observed[spec.host]
         texts = {certificate.path: certificate.text for certificate in host.certificates if not certificate.problem}
         problems = {certificate.path: certificate.problem for certificate in host.certificates}
-        directory, in_use = certificate_directory(spec.config_dir), is_managed(spec, environment_of(host))
+        directory, in_use = certificate_directory(spec.config_dir), is_managed(spec, server_environment(host))
         own = {}
         for leaf, kind in LEAVES.items():
             path, trust = f"{directory}/{leaf}.crt", trusts[kind]
@@ -104,7 +104,7 @@ def needed(
         # Repair these files before planning. Then no server restarts with an altered file, and a server that has
         # already loaded one is restarted by the plan.
         expired = expired or (
-            in_use and (bool(unreadable) or any(path in environment_of(host).values() for path in altered))
+            in_use and (bool(unreadable) or any(path in server_environment(host).values() for path in altered))
         )
         causes = list(own.values())[:1]
         if not own and any(path not in texts and path not in altered for path in expected):
@@ -128,7 +128,7 @@ def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
     Until that restart, this user owns the keys, because the running server cannot read them through the new group.
     """
     data = next((directory for directory in observed.directories if directory.path == observed.data.path), None)
-    runs = observed.process is not None and is_managed(spec, environment_of(observed))
+    runs = observed.process is not None and is_managed(spec, server_environment(observed))
     return data.owner if runs and spec.user and data is not None and data.group != spec.group else ""
 
 
@@ -178,6 +178,6 @@ def trusted_by_members(
 
 def trusted_everywhere(kind: str, specs: Specs, observed: ObservedHosts, trusts: Trusts) -> bool:
     """Return whether every existing server is configured with the current CA file of this kind."""
-    environments = [environment_of(observed[spec.host]) for spec in specs]
+    environments = [server_environment(observed[spec.host]) for spec in specs]
     running = [trusted_path.get(TRUST_SETTINGS[kind], "") for trusted_path in environments if trusted_path]
     return all(path.endswith(f"/{kind}-{trusts[kind].digest}.crt") for path in running)

@@ -33,10 +33,10 @@ from ....module_utils._instance.tls.certificates import is_plain
 from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ....module_utils._machine.files import names_in, sync, write_whole
 from ..._ansible.compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
-from ..._ansible.inventory_dir import existing, unmoved
+from ..._ansible.inventory_dir import existing, locked_against_move
 from ..._desired.errors import fatal
 from ..._desired.parse import to_dict
-from ..ownership import OWNER
+from ..ownership import OWNER_FILE
 from . import certificates, formats
 
 if t.TYPE_CHECKING:
@@ -45,9 +45,9 @@ if t.TYPE_CHECKING:
 CLIENTS, PEERS = "ca", "peer-ca"
 KINDS = (CLIENTS, PEERS)
 
-_NEW = ".new"
+_STAGING_NAME = ".new"
 _FILES = (("", ".crt"), ("", ".key"), ("", "-cross.crt"), ("previous-", ".crt"))
-_CERTIFICATES = (".crt", ".pem", ".cer", ".der", ".p7b")
+_CERTIFICATE_SUFFIXES = (".crt", ".pem", ".cer", ".der", ".p7b")
 _SUBJECTS = {CLIENTS: "clients", PEERS: "peers"}
 
 
@@ -80,10 +80,10 @@ class Trust:
 
         The bundle's file name contains the digest, so a change of CAs changes a setting and causes a rolling restart.
         """
-        return digest_of(self.text)
+        return ca_file_digest(self.text)
 
 
-def digest_of(text: str) -> str:
+def ca_file_digest(text: str) -> str:
     """Return the digest that a CA file with this content has in its name."""
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:12]
 
@@ -165,7 +165,7 @@ class Directory:
         """
         if self._given or not os.environ.get("AWX_PRIVATE_DATA_DIR"):
             return not self._given
-        return _mount_of(self.path) not in ("/", _mount_of(os.getcwd()))
+        return _mount_point(self.path) not in ("/", _mount_point(os.getcwd()))
 
     def trusts(self) -> Trusts | None:
         """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
@@ -221,7 +221,7 @@ class Directory:
         Return an empty tuple if there is no such certificate, or if the previous CA's path length makes it useless.
         """
         text = self.read(f"{kind}-cross.crt")
-        if not text or not previous or not certificates.accepts_successor(previous):
+        if not text or not previous or not certificates.can_cross_sign(previous):
             return ()
         return (*self._certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
 
@@ -280,10 +280,10 @@ class Directory:
         with self._locked():
             if os.path.exists(path):
                 return
-            temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_NEW}")
+            temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_STAGING_NAME}")
             shutil.rmtree(temporary, ignore_errors=True)
             shutil.copytree(self.path, temporary, ignore=shutil.ignore_patterns("operator.*", "etcdctl.env", LOCK_FILE))
-            write_whole(os.path.join(temporary, OWNER), owner, 0o644)
+            write_whole(os.path.join(temporary, OWNER_FILE), owner, 0o644)
             os.sync()
             os.rename(temporary, path)
 
@@ -398,16 +398,16 @@ class Directory:
         """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
         if not texts:
             return
-        prepared = os.path.join(self.path, f"{_NEW}.{os.getpid()}")
+        prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")
         os.mkdir(prepared, 0o700)
         for name, text in texts.items():
             write_whole(os.path.join(prepared, name), text or "", 0o600 if name.endswith(".key") else 0o644)
-        os.rename(prepared, os.path.join(self.path, _NEW))
+        os.rename(prepared, os.path.join(self.path, _STAGING_NAME))
         self._move_into_place()
 
     def _move_into_place(self) -> None:
         """Move the staged files from ``.new`` into the directory, treat empty files as removals, and sync."""
-        new = os.path.join(self.path, _NEW)
+        new = os.path.join(self.path, _STAGING_NAME)
         for name in sorted(os.listdir(new)):
             os.replace(os.path.join(new, name), os.path.join(self.path, name))
             if not os.path.getsize(os.path.join(self.path, name)):
@@ -426,10 +426,10 @@ class Directory:
             try:
                 content = read()
             except InvalidInput:
-                if _NEW not in before and self._inodes() == before:
+                if _STAGING_NAME not in before and self._inodes() == before:
                     raise
             else:
-                if _NEW not in before and self._inodes() == before:
+                if _STAGING_NAME not in before and self._inodes() == before:
                     return content
         return read()
 
@@ -437,14 +437,14 @@ class Directory:
         """Return the inode number of each directory entry by name. The number changes when a file is replaced."""
         try:
             with os.scandir(self.path) as entries:
-                lasting = (entry for entry in entries if not entry.name.startswith((f"{_NEW}.", LOCK_FILE)))
+                lasting = (entry for entry in entries if not entry.name.startswith((f"{_STAGING_NAME}.", LOCK_FILE)))
                 return {entry.name: entry.inode() for entry in lasting}
         except FileNotFoundError:
             return {}
 
     def _complete_update(self) -> None:
         """Complete an update that a killed run left half done."""
-        if os.path.isdir(os.path.join(self.path, _NEW)):
+        if os.path.isdir(os.path.join(self.path, _STAGING_NAME)):
             with self._locked():
                 pass
 
@@ -460,13 +460,13 @@ class Directory:
             raise fatal("etcd_tls_dir/lost", Refused, path=self.path)
         try:
             with contextlib.ExitStack() as stack:
-                path = stack.enter_context(unmoved(self._path))
+                path = stack.enter_context(locked_against_move(self._path))
                 os.makedirs(path, mode=0o700, exist_ok=True)
                 stack.enter_context(locked_directory(path))
                 for name in os.listdir(path):
-                    if name.startswith(f"{_NEW}."):
+                    if name.startswith(f"{_STAGING_NAME}."):
                         shutil.rmtree(os.path.join(path, name))
-                if os.path.isdir(os.path.join(path, _NEW)):
+                if os.path.isdir(os.path.join(path, _STAGING_NAME)):
                     self._move_into_place()
                 yield
         except OSError as error:
@@ -507,7 +507,7 @@ class Directory:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
         for name in names_in(os.path.join(self.path, "accepted")):
-            if name.lower().endswith(_CERTIFICATES):
+            if name.lower().endswith(_CERTIFICATE_SUFFIXES):
                 yield from self._certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 
     def _certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
@@ -522,10 +522,10 @@ class Directory:
         return f"{name} in etcd_tls_authorities" if self._given else os.path.join(self.path, name)
 
 
-def _mount_of(path: str) -> str:
+def _mount_point(path: str) -> str:
     """Return the mount point of the file system that contains a path. The path does not need to exist."""
     path = os.path.abspath(path)
-    return path if os.path.ismount(path) else _mount_of(os.path.dirname(path))
+    return path if os.path.ismount(path) else _mount_point(os.path.dirname(path))
 
 
 def directory_of(loader: DataLoader, templar: t.Any, variables: t.Mapping[str, t.Any], path: str) -> Directory:

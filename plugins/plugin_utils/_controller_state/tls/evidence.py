@@ -21,10 +21,10 @@ import typing as t
 
 from ....module_utils._core.address import certificate_name, is_loopback
 from ....module_utils._core.model import ObservedHost
-from ..._desired.tls import environment_of, inventory_address, is_managed
+from ..._desired.tls import inventory_address, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
-from .directory import CLIENTS, PEERS, digest_of
+from .directory import CLIENTS, PEERS, ca_file_digest
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -45,14 +45,14 @@ class TrustedFile(t.NamedTuple):
     @property
     def is_intact(self) -> bool:
         """Whether the file's content still matches the digest in its name."""
-        return self.has_digest(digest_of(self.text))
+        return self.has_digest(ca_file_digest(self.text))
 
 
 def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[TrustedFile]]:
     """Return the CA file of each member that uses the collection's certificates, grouped by kind of CA."""
     files: dict[str, list[TrustedFile]] = {}
     for spec in specs:
-        environment = environment_of(observed[spec.host])
+        environment = server_environment(observed[spec.host])
         if is_managed(spec, environment):
             texts = {certificate.path: certificate.text for certificate in observed[spec.host].certificates}
             for kind, setting in TRUST_SETTINGS.items():
@@ -61,7 +61,7 @@ def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[Trust
     return files
 
 
-def agreed_authorities(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate, ...]:
+def majority_cas(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate, ...]:
     """Return the CAs that are in most of the intact files, and in at least two, so that no single host can add a CA."""
     intact = [certificates.readable_certificates(file.text) for file in files if file.is_intact]
     counts = collections.Counter(authority for authorities in intact for authority in dict.fromkeys(authorities))

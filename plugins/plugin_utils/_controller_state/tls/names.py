@@ -24,7 +24,7 @@ from ....module_utils._core.model import ObservedHost
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
 from .directory import Trusts
-from .evidence import agreed_authorities, trusted_files, verified_names
+from .evidence import majority_cas, trusted_files, verified_names
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -56,7 +56,7 @@ class Names:
 
 def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
     """Return the ``Names`` for each host's certificates, assuming that the CAs in ``trusts`` sign them."""
-    known = _known_authorities(specs, observed, trusts)
+    known = _known_cas(specs, observed, trusts)
     is_dedicated = all(certificates.is_generated(trust.authority) for trust in trusts.values())
     # The default of etcd_address is the IP address of the default route, as the host reports it.
     addresses = {
@@ -64,10 +64,13 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
         for spec in specs
         if ip_of(spec.address) is not None or spec.address != observed[spec.host].system.default_address
     }
-    return {spec.host: _names(spec, observed[spec.host], addresses, known, is_dedicated=is_dedicated) for spec in specs}
+    return {
+        spec.host: _member_names(spec, observed[spec.host], addresses, known, is_dedicated=is_dedicated)
+        for spec in specs
+    }
 
 
-def _known_authorities(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
+def _known_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
     """Return the CAs that may have signed the members' current certificates.
 
     Members still trust the previous CA in the run after it was removed from the directory, which may be the run that
@@ -75,11 +78,11 @@ def _known_authorities(specs: Specs, observed: ObservedHosts, trusts: Trusts) ->
     """
     own = [authority for trust in trusts.values() for authority in (trust.authority, *trust.previous)]
     in_directory = {authority for trust in trusts.values() for authority in certificates.read_certificates(trust.text)}
-    agreed = [authority for files in trusted_files(specs, observed).values() for authority in agreed_authorities(files)]
+    agreed = [authority for files in trusted_files(specs, observed).values() for authority in majority_cas(files)]
     return [*own, *(authority for authority in agreed if authority not in in_directory)]
 
 
-def _names(
+def _member_names(
     spec: MemberSpec,
     observed: ObservedHost,
     addresses: t.Mapping[str, str],
@@ -97,7 +100,7 @@ def _names(
     # With discovery, a host may run a proxy for the members.
     configured = {address, *_LOOPBACK, *spec.tls_names, *(addresses.values() if spec.discovery_size else ())}
     configured |= {spec.dns_domain} if spec.bootstrap == "dns" else set()
-    own_names = {name for name in _normalized([address, spec.reached_at, spec.host]) if not is_loopback(name)}
+    own_names = {name for name in _normalize_names([address, spec.reached_at, spec.host]) if not is_loopback(name)}
 
     def kept_from(text: str) -> frozenset[str]:
         """Return the names of an existing certificate that a new certificate may keep."""
@@ -105,8 +108,8 @@ def _names(
         return names if is_dedicated or not own_names.isdisjoint(names) else frozenset()
 
     presented = next((file.text for file in observed.certificates if "cert-file" in file.settings), "")
-    kept = _normalized(kept_from(presented))
-    confirmed = {*kept, *_normalized([*configured, spec.name]), *own_names}
+    kept = _normalize_names(kept_from(presented))
+    confirmed = {*kept, *_normalize_names([*configured, spec.name]), *own_names}
     confirmed |= {name.partition(".")[0] for name in own_names if ip_of(name) is None}
 
     def is_signed(name: str) -> bool:
@@ -117,11 +120,11 @@ def _names(
         ip for ip in ips if ip not in system.temporary and spec.listen_address and meet(spec.listen_address, ip)
     ]
     # While a member that is down is still listed with its previous address, its peers connect to it there.
-    listed = _normalized(map(host_of, observed.data.peer_urls.get(observed.data.member_id, ())))
-    reported = listed | _normalized([system.hostname])
+    listed = _normalize_names(map(host_of, observed.data.peer_urls.get(observed.data.member_id, ())))
+    reported = listed | _normalize_names([system.hostname])
 
-    required = _normalized([*configured, *listening, *filter(is_signed, listed)])
-    signed = required | kept | _normalized([spec.reached_at, *ips, *filter(is_signed, reported)])
+    required = _normalize_names([*configured, *listening, *filter(is_signed, listed)])
+    signed = required | kept | _normalize_names([spec.reached_at, *ips, *filter(is_signed, reported)])
     texts = {file.path: file.text for file in observed.certificates}
     directory = certificate_directory(spec.config_dir)
     server, peer = (kept_from(texts.get(f"{directory}/{leaf}.crt", "")) for leaf in ("server", "peer"))
@@ -133,11 +136,11 @@ def _names(
 def _claimed_names(text: str) -> frozenset[str]:
     """Return the names in a certificate that may be malformed, without verifying it."""
     try:
-        return _normalized(certificates.names_of(certificates.read_certificates(text)[0]))
+        return _normalize_names(certificates.names_of(certificates.read_certificates(text)[0]))
     except ValueError:
         return frozenset()
 
 
-def _normalized(names: t.Iterable[str]) -> frozenset[str]:
+def _normalize_names(names: t.Iterable[str]) -> frozenset[str]:
     """Normalize host names and addresses to their form in certificates, and drop the invalid names."""
     return frozenset(filter(None, map(certificate_name, names)))

@@ -14,12 +14,12 @@ from ....module_utils._core.model import ObservedCertificate, ObservedHost, Vali
 from ....module_utils._core.settings.flags import variable_of
 from ..._desired.errors import invalid
 from ..._desired.member import desired_member
-from ..._desired.tls import environment_of
+from ..._desired.tls import server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
-from .acceptance import member_problem, unreadable
+from .acceptance import member_problem, parsing_problem
 
-SOON = dt.timedelta(days=30)
+EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
 
 # For each certificate setting: the setting with the CAs that verify the certificate, and the environment variable with
 # the URLs that the certificate must cover.
@@ -45,8 +45,8 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
         if not by_setting:
             continue
         environment = desired_member(spec).environment
-        uses = environment_of(host) if host.process is not None else {}
-        errors += _obstacles(spec, host, environment)
+        uses = server_environment(host) if host.process is not None else {}
+        errors += _unreadable_file_errors(spec, host, environment)
         for name, (authorities, urls) in _LEAVES.items():
             trusted = by_setting.get(authorities)
             if trusted is not None and trusted.problem and uses.get(variable_of(authorities)) != trusted.path:
@@ -64,17 +64,17 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
                 # connect with their own certificate.
                 trusted = None if spec.connect_ca_path else trusted
                 connects = connects and not spec.connect_client_cert
-            problem = _problem(certificate, trusted, names, now, connects=connects)
+            problem = _certificate_problem(certificate, trusted, names, now, connects=connects)
             leaves = certificates.readable_certificates(certificate.text)[:1]
             if problem and uses.get(variable) != certificate.path:
                 subject = f"{spec.host}: etcd_settings: {name}"
                 errors.append(ValidationError(subject, f"{certificate.path} {problem}.", "Replace it."))
-            elif problem or any(certificates.not_after(leaf) - now < SOON for leaf in leaves):
+            elif problem or any(certificates.not_after(leaf) - now < EXPIRY_WARNING_PERIOD for leaf in leaves):
                 notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
     return errors, list(dict.fromkeys(notes))  # one file may serve both clients and peers
 
 
-def _obstacles(
+def _unreadable_file_errors(
     spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each TLS file that the service user cannot read but that the server will need.
@@ -83,7 +83,7 @@ def _obstacles(
     user.
     """
     is_adopted = observed.process is not None and observed.files.environment is None
-    uses = environment_of(observed)
+    uses = server_environment(observed)
     for certificate in observed.certificates:
         for name in certificate.settings if certificate.obstacle else ():
             variable = variable_of(name)
@@ -101,7 +101,7 @@ def first_expiry(observed: ObservedHost) -> dt.datetime | None:
     return min(map(certificates.not_after, leaves), default=None)
 
 
-def _problem(
+def _certificate_problem(
     observed: ObservedCertificate,
     authorities: ObservedCertificate | None,
     names: t.Sequence[str],
@@ -128,13 +128,13 @@ def _problem(
     invalid = certificates.validity_problem(certificate, now)
     if invalid:
         return invalid
-    missing = [name for name in names if not matches(name, own_names)]
+    missing = [name for name in names if not matches_certificate_name(name, own_names)]
     if missing:
         return f"is not valid for {', '.join(missing)}"
     rejected = member_problem(certificate, connects=connects)
     if rejected:
         return rejected
-    unread = next(filter(None, map(unreadable, trusted)), "")
+    unread = next(filter(None, map(parsing_problem, trusted)), "")
     if unread and authorities:
         return f"is verified with {authorities.path}, which has a certificate that etcd cannot read: {unread}"
     if trusted and not any(certificates.is_issuer(other, leaf) for other in trusted for leaf in (certificate, *chain)):
@@ -142,7 +142,7 @@ def _problem(
     return ""
 
 
-def matches(name: str, valid: t.Collection[str]) -> bool:
+def matches_certificate_name(name: str, valid: t.Collection[str]) -> bool:
     """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards."""
     ip = ip_of(name)
     if ip is not None:

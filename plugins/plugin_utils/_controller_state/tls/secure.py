@@ -16,16 +16,16 @@ from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_authority
 from ..._desired import settings
-from ..._desired.tls import TlsChange, environment_of, is_managed
+from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals
 from . import certificates
 from .cluster import LEAVES, Needed, needed, previous_user, trusted_by_members, trusted_everywhere
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
-from .evidence import TrustedFile, agreed_authorities, trusted_files
+from .evidence import TrustedFile, majority_cas, trusted_files
 from .names import Names, certificate_names
-from .own import SOON, matches
-from .unmanaged import former_certificates, refuse_rejected_certificates, refuse_split_pairs
+from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
+from .unmanaged import refuse_rejected_certificates, refuse_split_pairs, unmanaged_certificates
 
 
 @dataclasses.dataclass(frozen=True)
@@ -80,7 +80,7 @@ def secure(
         refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
 
     flags = {"complete": complete, "new_authority": new_authority, "has_lost_members": has_lost_members}
-    secured = functools.partial(_secured, specs, observed, change, directory, now, refusals, **flags)
+    secured = functools.partial(_plan_tls, specs, observed, change, directory, now, refusals, **flags)
     try:
         return secured(renews=True)
     except InvalidInput as error:
@@ -89,7 +89,7 @@ def secure(
         return dataclasses.replace(postponed, notes=(*postponed.notes, note))
 
 
-def _secured(
+def _plan_tls(
     specs: Specs,
     observed: ObservedHosts,
     change: TlsChange,
@@ -105,28 +105,28 @@ def _secured(
     """Implement ``secure``. ``renews`` selects whether CAs and certificates past half of their lifetime are renewed."""
     cluster, trusts = specs[0].cluster, directory.trusts()
     trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
-    unknown_peers = _unknown_peers(trusted, trusts)
-    agreed_peers = set(agreed_authorities(files.get(PEERS, ())))
+    unknown_peers = _unknown_peer_cas(trusted, trusts)
+    agreed_peers = set(majority_cas(files.get(PEERS, ())))
     replaced_peers = "".join(
         text for text in unknown_peers if agreed_peers >= set(certificates.read_certificates(text))
     )
     # A member without peers needs no transition from one peer CA to another.
     is_explained = bool(replaced_peers or (unknown_peers and complete and len(specs) == 1))
-    adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown(trusted, trusts)
-    is_unknown = _has_unknown(trusted, trusts) or (trusted and trusts is None)
+    adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown_cas(trusted, trusts)
+    is_unknown = _has_unknown_cas(trusted, trusts) or (trusted and trusts is None)
     if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
-        _refuse_authority("the members accept", trusts, directory, refusals)
+        _refuse_missing_ca("the members accept", trusts, directory, refusals)
     if not new_authority and not trusted and is_begun_elsewhere(specs, observed, trusts):
-        _refuse_authority("the hosts have the files of", trusts, directory, refusals)
+        _refuse_missing_ca("the hosts have the files of", trusts, directory, refusals)
     is_trusted = trusts is not None and all(trusted_everywhere(kind, specs, observed, trusts) for kind in KINDS)
     is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
-    former = tuple(former_certificates(specs, observed))
+    former = tuple(unmanaged_certificates(specs, observed))
     refuse_split_pairs(specs, former, refusals)
     update = Update(
         cluster,
         replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
         adopt=adopts,
-        trusted={kind: _previous_authorities(files[kind]) for kind in files},
+        trusted={kind: _previous_cas(files[kind]) for kind in files},
         former_peer=next((certificate.text for certificate in former if certificate.kind == PEERS), ""),
         replaced_peers=replaced_peers,
     )
@@ -135,7 +135,7 @@ def _secured(
     if trusts is None or update.replace or adopts or replaced_peers or renewal:
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
-    taken_over = _taken_over(update, trusts_before, trusts)
+    taken_over = _copied_ca_names(update, trusts_before, trusts)
     _refuse_required_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
@@ -151,8 +151,8 @@ def _secured(
         for spec in specs:
             certificates.check_names(signer, sorted(certificates_needed.names[spec.host].signed))
     if signers:
-        valid_from = max(now - certificates.EARLIER, *map(certificates.not_before, signers))
-        _refuse_other_clocks(observed, now, valid_from, refusals)
+        valid_from = max(now - certificates.CLOCK_SKEW_ALLOWANCE, *map(certificates.not_before, signers))
+        _refuse_clock_skew(observed, now, valid_from, refusals)
     note = (
         f"the CA is not rotated again yet, because the previous CA is still trusted: remove {directory.path}/"
         f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
@@ -165,7 +165,7 @@ def _secured(
         )
     for kind, trust in trusts.items():
         end = certificates.not_after(trust.authority)
-        if end - now < SOON:
+        if end - now < EXPIRY_WARNING_PERIOD:
             notes.append(
                 f"the CA in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
                 "has signed: put a renewed certificate with the same key and name there, and run again"
@@ -186,8 +186,8 @@ def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | N
     """
     known_authorities = {
         spec.host: [
-            _is_known(text, trusts)
-            for text in _authorities_on(spec, observed[spec.host]).values()
+            _has_known_ca(text, trusts)
+            for text in _ca_files_on_host(spec, observed[spec.host]).values()
             if certificates.readable_certificates(text)
         ]
         for spec in specs
@@ -195,7 +195,7 @@ def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | N
     return not any(known_authorities[specs[0].host]) and not all(map(all, known_authorities.values()))
 
 
-def _authorities_on(spec: MemberSpec, observed: ObservedHost) -> dict[str, str]:
+def _ca_files_on_host(spec: MemberSpec, observed: ObservedHost) -> dict[str, str]:
     """Return the contents of the CA files that the collection has written on a host, by path."""
     own = f"{certificate_directory(spec.config_dir)}/"
     return {
@@ -213,7 +213,7 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
     """
     directory = certificate_directory(spec.config_dir)
     used = {*environment.values(), *observed.running.values(), *(observed.files.environment or {}).values()}
-    authorities = [path.rpartition("/")[2] for path in _authorities_on(spec, observed)]
+    authorities = [path.rpartition("/")[2] for path in _ca_files_on_host(spec, observed)]
     stale = [name for name in authorities if f"{directory}/{name}" not in used]
     running_user = previous_user(spec, observed)
     options = {
@@ -266,9 +266,7 @@ def connected(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSp
     return tuple(dataclasses.replace(spec, connections=change.connections(*digests)) for spec in specs)
 
 
-def _refuse_other_clocks(
-    observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals
-) -> None:
+def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals) -> None:
     """Refuse the run if a host's clock is too far from the controller's clock to use new certificates.
 
     That is the case if the clock is before ``valid_from``, or more than a day ahead.
@@ -278,7 +276,7 @@ def _refuse_other_clocks(
     for host, observed_host in observed.items():
         difference = observed_host.clock - now.timestamp()
         is_early = observed_host.clock < valid_from.timestamp()
-        if observed_host.clock and (is_early or difference > certificates.EARLIER.total_seconds()):
+        if observed_host.clock and (is_early or difference > certificates.CLOCK_SKEW_ALLOWANCE.total_seconds()):
             side = "behind" if difference < 0 else "ahead of"
             refusals.add("clocks-differ", host, difference=duration_text(abs(difference)), side=side)
     refusals.raise_if_any()
@@ -290,7 +288,7 @@ def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, r
     Members join before the existing members are restarted, so the new members' certificates would be rejected.
     """
     trust = trusts[PEERS]
-    joining = [spec.host for spec in specs if not environment_of(observed[spec.host])]
+    joining = [spec.host for spec in specs if not server_environment(observed[spec.host])]
     if joining and trust.uncrossed and not trusted_everywhere(PEERS, specs, observed, trusts):
         refusals.refuse("authority-missing/join", ", ".join(joining))
 
@@ -303,14 +301,14 @@ def _refuse_required_names(
     Both the desired settings and the current settings of members with other certificates are checked.
     """
     for spec in specs if len(specs) > 1 else ():
-        running = environment_of(observed[spec.host])
+        running = server_environment(observed[spec.host])
         former = {} if is_managed(spec, running) else running
         for environment in (settings.environment(spec.settings), former):
             hostnames = environment.get("ETCD_PEER_CERT_ALLOWED_HOSTNAME", "").split(",")
             if environment.get("ETCD_PEER_CERT_ALLOWED_CN"):
                 name, code = "peer-cert-allowed-cn", "variable-invalid/common-name"
             elif any(hostnames) and not all(
-                any(matches(hostname, own.signed) for hostname in hostnames) for own in names.values()
+                any(matches_certificate_name(hostname, own.signed) for hostname in hostnames) for own in names.values()
             ):
                 name, code = "peer-cert-allowed-hostname", "variable-invalid/hostname"
             else:
@@ -320,48 +318,48 @@ def _refuse_required_names(
     refusals.raise_if_any()
 
 
-def _unknown_peers(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
+def _unknown_peer_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
     """Return the members' peer CA files that the directory lacks, if the directory has all of their client CAs.
 
     Another cluster that shares the directory may then have rotated the peer CA. Another cluster's own directory, or an
     older copy, would not have the client CAs.
     """
     clients = "".join(trusted.get(CLIENTS, ()))
-    if trusts is None or not clients or not all(_known_authorities(clients, trusts)):
+    if trusts is None or not clients or not all(_check_cas_known(clients, trusts)):
         return []
-    return [text for text in trusted[PEERS] if not _is_known(text, trusts)]
+    return [text for text in trusted[PEERS] if not _has_known_ca(text, trusts)]
 
 
-def _previous_authorities(files: t.Sequence[TrustedFile]) -> str:
+def _previous_cas(files: t.Sequence[TrustedFile]) -> str:
     """Return the PEM bundle of CAs that members keep trusting if the user replaces CAs that the directory lacks.
 
     These are the CAs that most members agree on. If there are none, as with a single member, the user's request covers
     the CAs that the members report, and the plan shows them.
     """
     reported = [file for file in files if file.is_intact] or files
-    authorities = agreed_authorities(files) or [
+    authorities = majority_cas(files) or [
         authority for file in reported for authority in certificates.readable_certificates(file.text)
     ]
     return "".join(map(certificates.to_pem, dict.fromkeys(authorities)))
 
 
-def _taken_over(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
+def _copied_ca_names(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
     """Return the subject names of the CAs that an update copies from the members into the directory."""
     reported = "".join((*update.trusted.values(), update.replaced_peers))
     previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
     return [
         ascii(certificates.read_certificates(text)[0].subject.rfc4514_string())
         for text in previous
-        if text in reported and not _is_known(text, before)
+        if text in reported and not _has_known_ca(text, before)
     ]
 
 
-def _has_unknown(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:
+def _has_unknown_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> bool:
     """Return whether, for clients or for peers, the directory has none of the CAs that the members trust."""
-    return any(texts and not any(_is_known(text, trusts) for text in texts) for texts in trusted.values())
+    return any(texts and not any(_has_known_ca(text, trusts) for text in texts) for texts in trusted.values())
 
 
-def _refuse_authority(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:
+def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:
     """Refuse the run because the directory lacks the cluster's CA or has a different CA.
 
     :param location: the words of the message that say where the cluster's CA was seen.
@@ -371,12 +369,12 @@ def _refuse_authority(location: str, trusts: Trusts | None, directory: Directory
     refusals.refuse("authority-missing/directory", directory.path, location=location, state=state, aside=aside)
 
 
-def _is_known(text: str, trusts: Trusts | None) -> bool:
+def _has_known_ca(text: str, trusts: Trusts | None) -> bool:
     """Return whether ``trusts`` has at least one of the CAs in a PEM string."""
-    return any(_known_authorities(text, trusts))
+    return any(_check_cas_known(text, trusts))
 
 
-def _known_authorities(text: str, trusts: Trusts | None) -> list[bool]:
+def _check_cas_known(text: str, trusts: Trusts | None) -> list[bool]:
     """Return a boolean for each CA in a PEM string: whether ``trusts`` has a CA with the same name and key."""
     trusted = [
         certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)

@@ -18,7 +18,15 @@ import typing as t
 
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.identity import Identity
-from ..ownership import free_directory, give, is_default, own_directory, owner_of, read_directory, text_of
+from ..ownership import (
+    assign_directory,
+    free_directory,
+    is_default,
+    own_directory,
+    read_directory,
+    read_owner,
+    render_owner,
+)
 from ..ownership_evidence import NamedCluster, belongs_to_other_inventory
 from . import certificates
 from .directory import CLIENTS, Directory, Trust
@@ -26,19 +34,19 @@ from .directory import CLIENTS, Directory, Trust
 if t.TYPE_CHECKING:
     from cryptography import x509
 
-_ALL_NEW = (
+_NEW_CAS_NOTE = (
     "the CAs of the restored cluster are not next to the inventory, so all its applications need "
     "new certificates, from {path}. If you have the previous directory, run with -e etcd_tls_dir=DIRECTORY "
     "-e etcd_tls_new_authority=true"
 )
-_SUCCESSOR = (
+_SUCCESSOR_NOTE = (
     "applications of the cluster with {owner} keep their certificates, because this cluster takes its place. If the "
     "old cluster still runs, each cluster accepts the other's applications: in that case, give this cluster its own "
     "CAs with -e etcd_tls_dir={free} -e etcd_tls_new_authority=true"
 )
 
 
-class OwnAuthorities(t.NamedTuple):
+class ClusterCADirectory(t.NamedTuple):
     """The CA directory that a cluster uses.
 
     :ivar replaces: another cluster has the same CA, so this cluster must rotate its CAs.
@@ -59,7 +67,7 @@ def own_authorities(
     is_certified: t.Callable[[t.Sequence[x509.Certificate]], bool],
     restored: Identity | None = None,
     check_mode: bool,
-) -> OwnAuthorities:
+) -> ClusterCADirectory:
     """Find the CA directory of a cluster, and copy the default directory if another cluster shares its CA.
 
     If the user has named the directory for this run, the cluster is recorded as its owner, unless the owner is in
@@ -75,24 +83,24 @@ def own_authorities(
     """
     directory = open_directory(path)
     if directory.is_given:
-        return OwnAuthorities(path)
+        return ClusterCADirectory(path)
     if directory.is_chosen:
         path = os.path.abspath(os.path.expanduser(path))
-    note_on = functools.partial(_note, cluster=cluster, restored=restored, open_directory=open_directory)
+    note_on = functools.partial(_new_machines_note, cluster=cluster, restored=restored, open_directory=open_directory)
     known_to_members = [certificate for text in accepted for certificate in certificates.read_certificates(text)]
-    owner = owner_of(path) if is_default(path, cluster) else None
+    owner = read_owner(path) if is_default(path, cluster) else None
     if directory.is_chosen and not (owner and belongs_to_other_inventory(cluster, read_directory(path))):
         if not check_mode:
-            give(path, cluster)
-        return OwnAuthorities(path, note="" if _trust(open_directory(path)) else note_on(path))
-    chosen = _trust(open_directory(path)) if directory.is_chosen else None
+            assign_directory(path, cluster)
+        return ClusterCADirectory(path, note="" if _client_trust(open_directory(path)) else note_on(path))
+    chosen = _client_trust(open_directory(path)) if directory.is_chosen else None
     if chosen is not None:
         known_to_members = [chosen.authority]
 
     def accepts(directory: str) -> bool:
         """Return whether the members use the client CA in a directory."""
-        trust = _trust(open_directory(directory)) if known_to_members else None
-        if trust is None or not _has(known_to_members, trust):
+        trust = _client_trust(open_directory(directory)) if known_to_members else None
+        if trust is None or not _contains_ca(known_to_members, trust):
             return False
         return chosen is not None or is_certified((trust.authority, *trust.previous))
 
@@ -105,15 +113,15 @@ def own_authorities(
 
     target, shared = own_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
     if target == path:
-        return OwnAuthorities(path, note=note_on(path))
+        return ClusterCADirectory(path, note=note_on(path))
     if shared and not check_mode:
-        open_directory(shared).copy_to(target, text_of(cluster))
+        open_directory(shared).copy_to(target, render_owner(cluster))
     own = path if shared and check_mode else target
-    replaces, note = _separation(own, path, owner, target, open_directory)
-    return OwnAuthorities(own, replaces, note or note_on(own))
+    replaces, note = _check_shared_ca(own, path, owner, target, open_directory)
+    return ClusterCADirectory(own, replaces, note or note_on(own))
 
 
-def _separation(
+def _check_shared_ca(
     own: str, path: str, owner: NamedCluster | None, target: str, open_directory: t.Callable[[str], Directory]
 ) -> tuple[bool, str]:
     """Return whether the cluster still shares its CA with another cluster, and a note on the remaining steps.
@@ -124,12 +132,12 @@ def _separation(
     :param path: the default directory, which belongs to the other cluster ``owner``.
     :param target: this cluster's directory, which may not exist yet in check mode.
     """
-    present, theirs = (_trust(open_directory(each)) for each in (own, path))
+    present, theirs = (_client_trust(open_directory(each)) for each in (own, path))
     if theirs is None or not certificates.is_generated(theirs.authority):
         return False, ""
     other = f"the cluster with {owner}" if owner else "another cluster"
     replaces = present is not None and certificates.has_same_key(present.authority, theirs.authority)
-    if replaces or (present is not None and _has(present.previous, theirs)):
+    if replaces or (present is not None and _contains_ca(present.previous, theirs)):
         return replaces, (
             f"{path} was shared with {other}. This cluster now has its own CAs in {target}, and all existing "
             "certificates still work. Give this cluster's applications new certificates from there, then remove "
@@ -143,28 +151,28 @@ def _separation(
     return False, ""
 
 
-def _note(
+def _new_machines_note(
     path: str, cluster: NamedCluster, restored: Identity | None, open_directory: t.Callable[[str], Directory]
 ) -> str:
     """Return a note on whether applications keep their certificates when a cluster has new machines, or ``""``."""
     if cluster.ids or not is_default(path, cluster):
         return ""
-    if _trust(open_directory(path)) is None:
-        return _ALL_NEW.format(path=path) if restored else ""
-    owner = owner_of(path)
+    if _client_trust(open_directory(path)) is None:
+        return _NEW_CAS_NOTE.format(path=path) if restored else ""
+    owner = read_owner(path)
     if owner is None or cluster.shares_address(owner):
         return ""
-    return _SUCCESSOR.format(owner=owner, free=shlex.quote(free_directory(path)))
+    return _SUCCESSOR_NOTE.format(owner=owner, free=shlex.quote(free_directory(path)))
 
 
-def _trust(directory: Directory) -> Trust | None:
+def _client_trust(directory: Directory) -> Trust | None:
     """Return a directory's ``Trust`` for clients, or ``None`` if the CAs are missing or unusable."""
     with contextlib.suppress(InvalidInput):  # the error is reported later, when the file is used
         return (directory.trusts() or {}).get(CLIENTS)
     return None
 
 
-def _has(authorities: t.Iterable[t.Any], trust: Trust) -> bool:
+def _contains_ca(authorities: t.Iterable[t.Any], trust: Trust) -> bool:
     """Return whether ``authorities`` includes the current or the previous CA of ``trust``."""
     own = (trust.authority, *trust.previous)
     return any(certificates.has_same_key(authority, other) for authority in authorities for other in own)

@@ -27,7 +27,7 @@ _LISTENERS = {CLIENTS: "ETCD_LISTEN_CLIENT_URLS", PEERS: "ETCD_LISTEN_PEER_URLS"
 
 
 @dataclasses.dataclass(frozen=True)
-class FormerCertificate:
+class UnmanagedCertificate:
     """Another tool's certificate that a running member presents on one port, and the CAs that it trusts there.
 
     :ivar kind: ``CLIENTS`` or ``PEERS``.
@@ -46,8 +46,8 @@ class FormerCertificate:
     trusted: str
 
 
-def former_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[FormerCertificate]:
-    """Yield a ``FormerCertificate`` for each TLS port of each running member that has another tool's certificates."""
+def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[UnmanagedCertificate]:
+    """Yield another tool's certificate for each TLS port of each running member that uses such certificates."""
     for spec in specs:
         host = observed[spec.host]
         if host.process is None or host.unused or is_managed(spec, host.process.environment):
@@ -61,10 +61,10 @@ def former_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[For
                 paths = [environment.get(variable_of(name), "") for name in names]
                 own, trusted = (texts.get(name, "") if path else "" for name, path in zip(names, paths))
                 key_path = environment.get(variable_of(f"{prefix}key-file"), "")
-                yield FormerCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
+                yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
 
 
-def refuse_split_pairs(specs: Specs, former: t.Sequence[FormerCertificate], refusals: Refusals) -> None:
+def refuse_split_pairs(specs: Specs, former: t.Sequence[UnmanagedCertificate], refusals: Refusals) -> None:
     """Refuse the run if it would overwrite a certificate that is in use, but not the matching key.
 
     etcd reads both files for each connection, so the server would stop accepting connections.
@@ -86,14 +86,14 @@ def refuse_split_pairs(specs: Specs, former: t.Sequence[FormerCertificate], refu
 
 
 def refuse_rejected_certificates(
-    former: t.Sequence[FormerCertificate], trusts: Trusts, directory: str, refusals: Refusals
+    former: t.Sequence[UnmanagedCertificate], trusts: Trusts, directory: str, refusals: Refusals
 ) -> None:
     """Refuse the run if members or applications would be rejected while old and new certificates are mixed.
 
     :param trusts: the CAs that the members will trust, and that sign the new certificates.
     :param directory: the path of the CA directory, for messages.
     """
-    issued: dict[str, list[FormerCertificate]] = {}
+    issued: dict[str, list[UnmanagedCertificate]] = {}
     accepted: dict[str, dict[str, None]] = {}
     unfounded: dict[str, dict[str, None]] = {}
     without = [certificate.host for certificate in former if certificate.kind == PEERS and not certificate.trusted_path]
@@ -102,7 +102,7 @@ def refuse_rejected_certificates(
             continue
         if not certificates.has_issued(trusts[certificate.kind].authority, certificate.text):
             issued.setdefault(certificates.issuer_name(certificate.text), []).append(certificate)
-        elif certificate.kind == CLIENTS and not _includes(trusts[CLIENTS], certificate.trusted):
+        elif certificate.kind == CLIENTS and not _includes_all_cas(trusts[CLIENTS], certificate.trusted):
             accepted.setdefault(certificate.trusted_path, {})[certificate.host] = None
         elif certificate.kind == PEERS and not _is_accepted(trusts[PEERS], certificate.trusted):
             unfounded.setdefault(certificate.trusted_path, {})[certificate.host] = None
@@ -142,7 +142,7 @@ def _is_accepted(trust: Trust, text: str) -> bool:
     )
 
 
-def _includes(trust: Trust, text: str) -> bool:
+def _includes_all_cas(trust: Trust, text: str) -> bool:
     """Return whether ``trust`` contains all CAs in a PEM string.
 
     An empty string counts as included: it stands for a file that was too long to be read.

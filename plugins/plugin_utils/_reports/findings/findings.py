@@ -40,8 +40,8 @@ from ..._desired.settings import environment_variable, in_effect
 
 # --- Prometheus histograms ---
 
-_SHARE = 0.99
-_FEWEST = 3
+_QUANTILE = 0.99
+_MIN_SLOW_EVENTS = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,7 +77,7 @@ class Histogram:
     @property
     def percentile(self) -> float:
         """The 99th percentile in seconds, estimated like Prometheus's ``histogram_quantile``."""
-        return _between(_SHARE * self.total, self.counts, self.bounds)
+        return _interpolate(_QUANTILE * self.total, self.counts, self.bounds)
 
     def exceeds(self, limit: float) -> bool:
         """Return whether significantly more than 1 % of the events took longer than ``limit`` seconds.
@@ -85,12 +85,12 @@ class Histogram:
         The number of slow events must be at least 3, and more than three standard deviations above 1 %. A single
         delayed event in a small sample therefore does not count.
         """
-        slow = self.total - _between(limit, self.bounds, self.counts)
-        expected = (1 - _SHARE) * self.total
-        return slow >= _FEWEST and slow > expected + 3 * math.sqrt(expected)
+        slow = self.total - _interpolate(limit, self.bounds, self.counts)
+        expected = (1 - _QUANTILE) * self.total
+        return slow >= _MIN_SLOW_EVENTS and slow > expected + 3 * math.sqrt(expected)
 
 
-def _between(at: float, places: t.Iterable[float], values: t.Iterable[float]) -> float:
+def _interpolate(at: float, places: t.Iterable[float], values: t.Iterable[float]) -> float:
     """Interpolate linearly between the points (``places``, ``values``), and return the value for ``at``.
 
     The places ascend, and the line starts at (0, 0). If the next point is infinite, return the previous point's value.
@@ -106,14 +106,14 @@ def _between(at: float, places: t.Iterable[float], values: t.Iterable[float]) ->
 
 # --- Findings ---
 
-_DAY = 86400
-_FEW = 100  # with fewer writes during the measurement, the writes since the server's start are used
-_ENOUGH = 1000  # the first writes after a start are slow on any disk
+_DAY_SECONDS = 86400
+_MIN_RECENT_WRITES = 100  # with fewer writes during the measurement, the writes since the server's start are used
+_MIN_WRITES_SINCE_START = 1000  # the first writes after a start are slow on any disk
 _WRITES = (
     ("writes to the WAL", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
     ("commits to the database", "etcd_disk_backend_commit_duration_seconds", DATABASE_COMMIT),
 )
-_OLDEST = Version(3, 4, 0)
+_OLDEST_VERSION = Version(3, 4, 0)
 _COMMITTED, APPLIED = "etcd_server_proposals_committed_total", "etcd_server_proposals_applied_total"
 
 # Settings that members should have in common. All versions of etcd have them.
@@ -163,7 +163,7 @@ class Server(t.NamedTuple):
 
     def setting(self, name: str) -> str:
         """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal."""
-        return in_effect(name, self.configured(name), self.host.version or _OLDEST)
+        return in_effect(name, self.configured(name), self.host.version or _OLDEST_VERSION)
 
     def configured(self, name: str) -> str:
         """Return a setting exactly as it is configured on the server, or an empty string if it is not set."""
@@ -179,8 +179,8 @@ def findings_of(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...
     """Run all checks on a cluster's measured servers, and return the findings, the most urgent first."""
     if not servers:
         return ()
-    own = [(code, server.name, check(server)) for code, check in _OWN_CHECKS.items() for server in servers]
-    evidence = itertools.chain(own, *(check(servers) for check in _CHECKS))
+    own = [(code, server.name, check(server)) for code, check in _SERVER_CHECKS.items() for server in servers]
+    evidence = itertools.chain(own, *(check(servers) for check in _CLUSTER_CHECKS))
     return tuple(finding(code, subject or cluster, reason) for code, subject, reason in evidence if reason)
 
 
@@ -188,41 +188,41 @@ def findings_of(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...
 _Evidence = t.Iterator[t.Tuple[str, str, str]]
 
 
-def _open_files(server: Server) -> str:
+def _check_open_files(server: Server) -> str:
     """Describe the server's open files if they are close to the limit, or else return an empty string."""
     files, limit = server.value("process_open_fds"), server.value("process_max_fds")
     return f"etcd has {files:,.0f} of {limit:,.0f} files and connections open" if files > OPEN_FILES * limit > 0 else ""
 
 
-def _volume(server: Server) -> str:
+def _check_volume(server: Server) -> str:
     """Describe the container volume that holds the server's data, or return an empty string if there is none."""
     volume = volume_of(server.host.data.path)
     return f"`volume prune` deletes {volume}" if volume else ""
 
 
-def _package(server: Server) -> str:
+def _check_package(server: Server) -> str:
     """Name the installed etcd package whose scripts can affect the server, or return an empty string."""
     return f"{server.host.files.package} is installed" if server.host.files.package else ""
 
 
-def _memory(server: Server) -> str:
+def _check_memory(server: Server) -> str:
     """Describe the memory usage if it is close to the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
     return f"{size_text(used)} of {size_text(limit)} are in use" if used > MEMORY * limit > 0 else ""
 
 
-def _processors(server: Server) -> str:
+def _check_cpu_wait(server: Server) -> str:
     """Describe how long etcd waits for a CPU if that is excessive, or else return an empty string."""
     return f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
 
 
-def _slow_disk(server: Server) -> str:
+def _check_disk(server: Server) -> str:
     """Describe slow WAL writes, or else slow database commits, or return an empty string if neither is slow."""
-    reasons = (_slow_writes(server, writes, series, limit) for writes, series, limit in _WRITES)
+    reasons = (_check_write_latency(server, writes, series, limit) for writes, series, limit in _WRITES)
     return next(filter(None, reasons), "")
 
 
-def _slow_writes(server: Server, writes: str, series: str, limit: float) -> str:
+def _check_write_latency(server: Server, writes: str, series: str, limit: float) -> str:
     """Describe the latency in the histogram ``series`` if it exceeds the limit, or else return an empty string.
 
     The writes during the measurement are used. If there were few, and the server started within the last day, all
@@ -237,14 +237,19 @@ def _slow_writes(server: Server, writes: str, series: str, limit: float) -> str:
     longest = longest_write(limit, server.waits)
     if recent.exceeds(longest):
         return slow_writes(recent.total, f"{writes} in {after.time - before.time:.0f} s", recent.percentile, limit)
-    if recent.total < _FEW and ever.total >= _ENOUGH and server.age <= _DAY and ever.exceeds(longest):
+    if (
+        recent.total < _MIN_RECENT_WRITES
+        and ever.total >= _MIN_WRITES_SINCE_START
+        and server.age <= _DAY_SECONDS
+        and ever.exceeds(longest)
+    ):
         return slow_writes(
             ever.total, f"{writes} since the start {duration_text(server.age)} ago", ever.percentile, limit
         )
     return ""
 
 
-def _slow_network(servers: t.Sequence[Server]) -> _Evidence:
+def _check_network(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``network-slow`` if the longest round trip between two members exceeds the heartbeat interval."""
     names = {server.id: server.name for server in servers}
     peers = [(peer.round_trip, server, peer) for server in servers for peer in server.performance.peers]
@@ -261,14 +266,14 @@ def _slow_network(servers: t.Sequence[Server]) -> _Evidence:
         )
 
 
-def _leader_changes(servers: t.Sequence[Server]) -> _Evidence:
+def _check_leader_changes(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``leader-unstable`` if the leader has changed too often in the last hour."""
     changes = max(server.performance.leader_changes for server in servers)
     if changes > LEADER_CHANGES:
         yield "leader-unstable", "", f"{changes} times in the last hour"
 
 
-def _lagging(servers: t.Sequence[Server]) -> _Evidence:
+def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``member-lags`` for each voter that is far behind what the leader had committed at least a second earlier.
 
     Comparing with the leader's earlier state avoids false findings in a busy cluster.
@@ -292,7 +297,7 @@ def _lagging(servers: t.Sequence[Server]) -> _Evidence:
             )
 
 
-def _clocks(servers: t.Sequence[Server]) -> _Evidence:
+def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``clock-differs`` for each member whose clock is too far from the median clock.
 
     The offsets are taken from the member that has measured the most peers.
@@ -312,7 +317,7 @@ def _clocks(servers: t.Sequence[Server]) -> _Evidence:
             )
 
 
-def _history(servers: t.Sequence[Server]) -> _Evidence:
+def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately."""
     if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
         return
@@ -329,10 +334,10 @@ def _compacted_long_ago(server: Server) -> bool:
     That is unknown before etcd 3.5, and for a server that started within the last day.
     """
     last = server.performance.after.series.get("etcd_debugging_mvcc_db_compaction_last")
-    return last is not None and min(server.performance.after.time - last, server.age) > _DAY
+    return last is not None and min(server.performance.after.time - last, server.age) > _DAY_SECONDS
 
 
-def _versions(servers: t.Sequence[Server]) -> _Evidence:
+def _check_versions(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``versions-differ`` if the members run different etcd versions."""
     versions = {server.name: server.version for server in servers if server.version}
     differences = _differences(versions, versions)
@@ -340,7 +345,7 @@ def _versions(servers: t.Sequence[Server]) -> _Evidence:
         yield "versions-differ", "", differences
 
 
-def _settings(servers: t.Sequence[Server]) -> _Evidence:
+def _check_settings(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``settings-differ`` if members other than standby members differ in settings that should be equal."""
     differences = []
     servers = [server for server in servers if not server.stands_by]  # standby members have no quota
@@ -367,20 +372,20 @@ def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> s
 
 
 # The checks of a single server, by finding code, and then the checks that compare servers.
-_OWN_CHECKS = {
-    "data-in-volume": _volume,
-    "open-files-high": _open_files,
-    "memory-high": _memory,
-    "processors-busy": _processors,
-    "package-scripts": _package,
-    "disk-slow": _slow_disk,
+_SERVER_CHECKS = {
+    "data-in-volume": _check_volume,
+    "open-files-high": _check_open_files,
+    "memory-high": _check_memory,
+    "processors-busy": _check_cpu_wait,
+    "package-scripts": _check_package,
+    "disk-slow": _check_disk,
 }
-_CHECKS = (
-    _slow_network,
-    _leader_changes,
-    _lagging,
-    _clocks,
-    _history,
-    _versions,
-    _settings,
+_CLUSTER_CHECKS = (
+    _check_network,
+    _check_leader_changes,
+    _check_lag,
+    _check_clocks,
+    _check_compaction,
+    _check_versions,
+    _check_settings,
 )

@@ -21,15 +21,15 @@ def readers_of(logs: t.Mapping[str, Log]) -> dict[str, str]:
     clusters: list[list[str]] = []
     # A host without data has no cluster IDs. It is assigned to the first cluster that has its cluster name.
     for host in sorted(logs, key=lambda host: not logs[host]["ids"]):
-        own = next((hosts for hosts in clusters if _is_same(logs[hosts[0]], logs[host])), None)
+        own = next((hosts for hosts in clusters if _is_same_cluster(logs[hosts[0]], logs[host])), None)
         if own is None:
             clusters.append([host])
         else:
             own.append(host)
-    return {host: reader for hosts in clusters for reader in [_reader([*hosts], logs)] for host in hosts}
+    return {host: reader for hosts in clusters for reader in [_best_reader([*hosts], logs)] for host in hosts}
 
 
-def _is_same(one: Log, other: Log) -> bool:
+def _is_same_cluster(one: Log, other: Log) -> bool:
     """Return whether two hosts belong to the same cluster.
 
     Two clusters can have the same name, so the hosts must also share a cluster ID if both have IDs.
@@ -38,7 +38,7 @@ def _is_same(one: Log, other: Log) -> bool:
     return bool(one["cluster"] == other["cluster"] and not (comparable and set(one["ids"]).isdisjoint(other["ids"])))
 
 
-def _reader(hosts: t.Sequence[str], logs: t.Mapping[str, Log]) -> str:
+def _best_reader(hosts: t.Sequence[str], logs: t.Mapping[str, Log]) -> str:
     """Return the host whose WAL covers the most seconds, among the hosts whose members were not lagging."""
     newest = max(logs[host]["before"] for host in hosts)
     return max((host for host in hosts if logs[host]["reached"] >= newest), key=lambda host: logs[host]["seconds"])

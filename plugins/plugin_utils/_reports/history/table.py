@@ -14,8 +14,8 @@ from ....module_utils._core.duration import moment_option, moment_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned, shortened, variable_option
 
-_NAME, _VALUE = 60, 100  # longer keys and values are shortened
-_DAY = "%Y-%m-%d"
+_KEY_COLUMNS, _VALUE_COLUMNS = 60, 100  # longer keys and values are shortened
+_DATE_FORMAT = "%Y-%m-%d"
 _UNCERTAIN = ", or refused: not known whether it was applied"
 _LEAVE_OTHERS = "-e etcd_restore_keys_overwrite=false"
 
@@ -46,7 +46,7 @@ def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool =
     :param source: words for the title that say where the changes were read.
     """
     changes = result["changes"]
-    since, until = (_local(result[name]) for name in ("since", "until"))
+    since, until = (_local_time(result[name]) for name in ("since", "until"))
     if since.utcoffset() != until.utcoffset():  # daylight saving time repeats or skips an hour, so use UTC
         since, until = (moment.astimezone(dt.timezone.utc) for moment in (since, until))
     several_days = since.date() != until.date()
@@ -72,10 +72,10 @@ def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool =
     ]
     if result["gaps"] == [[result["since"], result["until"]]]:
         lines.append("  → to archive the WAL from now on, set etcd_backup_every and run quorum.etcd.site")
-    return "\n".join([*lines, *_remedy(changes, restore)])
+    return "\n".join([*lines, *_restore_hint(changes, restore)])
 
 
-def _local(moment: float) -> dt.datetime:
+def _local_time(moment: float) -> dt.datetime:
     """Convert seconds since the epoch to a time in the controller's time zone."""
     return dt.datetime.fromtimestamp(moment, dt.timezone.utc).astimezone()
 
@@ -86,7 +86,7 @@ def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bo
     clock = f"{moment:%H:%M:%S}.{moment.microsecond // 100_000}"
     users, members = (" or ".join(each or "-" for each in change[name]) for name in ("users", "members"))
     cells = [
-        ("" if change["exact"] else "by ") + (f"{moment:{_DAY}} {clock}" if several_days else clock),
+        ("" if change["exact"] else "by ") + (f"{moment:{_DATE_FORMAT}} {clock}" if several_days else clock),
         f"{change['revision']:,}" if change["revision"] else "-",
         (change["text"] or _keys_text(change)) + ("" if change["certain"] else _UNCERTAIN),
         users if change["users"] else "not known",
@@ -104,9 +104,13 @@ def _keys_text(change: Data) -> str:
         done = "written" if "deleted" not in actions else "deleted" if len(actions) == 1 else "written or deleted"
         done = "gone, their lease ended" if change["lease_ended"] else done
         directory = change["prefix"].rpartition("/")[0]
-        where = f"below {shortened(directory, _NAME)}/" if directory else f"{shortened(change['prefix'], _NAME)}…"
+        where = (
+            f"below {shortened(directory, _KEY_COLUMNS)}/"
+            if directory
+            else f"{shortened(change['prefix'], _KEY_COLUMNS)}…"
+        )
         return f"{count:,} keys {done}, {where}"
-    name = shortened(first["key"], _NAME)
+    name = shortened(first["key"], _KEY_COLUMNS)
     if first["action"] == "deleted":
         return f"{name} gone, its lease ended" if change["lease_ended"] else f"{name} deleted"
     return f"{name} {first['action']}, {size_text(first['size'])}"
@@ -116,10 +120,10 @@ def _value_text(change: Data) -> str:
     """Return the shortened new value, or else the previous value, of a single-key change; otherwise ``""``."""
     key = change["key_changes"][0] if change["count"] == 1 else {}
     value = key.get("value") if key.get("value") is not None else key.get("former_value")
-    return "" if value is None else shortened(value, _VALUE)
+    return "" if value is None else shortened(value, _VALUE_COLUMNS)
 
 
-def _remedy(changes: t.Sequence[Data], restore: str) -> list[str]:
+def _restore_hint(changes: t.Sequence[Data], restore: str) -> list[str]:
     """Return a line with the command that restores the keys of the largest deletion, or an empty list without one.
 
     The command does not overwrite existing keys that have the same prefix.

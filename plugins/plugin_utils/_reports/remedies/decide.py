@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 DAY = 86400.0
-TRIES = 3
+MAX_RUNS_PER_DAY = 3
 """The maximum number of automatic runs of one playbook for one cluster within a day."""
 
 # The playbook for each alert name, in the order in which the playbooks run. The name of an alarm's alert is followed by
@@ -67,10 +67,10 @@ def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
         if alert.get("status") == "firing":
             name = f"{labels.get('alertname')} {labels.get('alarm_type', '')}".rstrip()
             names_by_cluster.setdefault(str(labels.get("cluster")), set()).add(name)
-    return tuple(remedy for cluster, names in names_by_cluster.items() for remedy in _of_cluster(cluster, names))
+    return tuple(remedy for cluster, names in names_by_cluster.items() for remedy in _cluster_remedies(cluster, names))
 
 
-def _of_cluster(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Remedy]:
+def _cluster_remedies(cluster: str, names: t.AbstractSet[str]) -> t.Iterator[Remedy]:
     """Yield a remedy for each playbook that the alerts ``names`` of one cluster call for.
 
     If any alert needs an operator, only the manual remedies are yielded.
@@ -87,18 +87,20 @@ def has_run_since(remedy: Remedy, attempts: t.Iterable[Attempt], time: float, no
 
     Attempts dated after ``now`` are ignored, because a clock that was ahead has recorded them.
     """
-    return any(time < attempt.time <= now and attempt.outcome in SUCCESS for attempt in _of_remedy(remedy, attempts))
+    return any(
+        time < attempt.time <= now and attempt.outcome in SUCCESS for attempt in _matching_attempts(remedy, attempts)
+    )
 
 
 def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     """Return why a remedy must not run automatically, or an empty string if it may run.
 
-    Either its alerts need an operator, or its playbook has already run ``TRIES`` times within a day.
+    Either its alerts need an operator, or its playbook has already run ``MAX_RUNS_PER_DAY`` times within a day.
     """
     if not remedy.automatic:
         return MIXED if "etcdClustersMixed" in remedy.alerts else AT_STAKE
-    outcomes = [attempt.outcome for attempt in _of_remedy(remedy, attempts) if now - DAY < attempt.time <= now]
-    if len(outcomes) < TRIES:
+    outcomes = [attempt.outcome for attempt in _matching_attempts(remedy, attempts) if now - DAY < attempt.time <= now]
+    if len(outcomes) < MAX_RUNS_PER_DAY:
         return ""
     return f"{remedy.playbook} has run {len(outcomes)} times within a day ({', '.join(outcomes)}), and is not run again"
 
@@ -114,7 +116,7 @@ def needs_person(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
     return ("", "") if shown.get("quorum") else (AT_STAKE, MANUAL["etcdInsufficientMembers"])
 
 
-def _of_remedy(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Iterator[Attempt]:
+def _matching_attempts(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Iterator[Attempt]:
     """Yield the attempts that have the remedy's cluster and playbook."""
     for attempt in attempts:
         if (attempt.cluster, attempt.playbook) == (remedy.cluster, remedy.playbook):

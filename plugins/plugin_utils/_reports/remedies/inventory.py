@@ -25,10 +25,10 @@ from ..._ansible.inventory_dir import HIDDEN
 from ..._ansible.output import show
 from .decide import Attempt
 
-_KEPT_ATTEMPTS = 100
+_MAX_KEPT_ATTEMPTS = 100
 
 # The environment variables that ansible-runner sets, whatever the user has set.
-_OF_RUNNER = {
+_RUNNER_VARIABLES = {
     "ANSIBLE_CACHE_PLUGIN",
     "ANSIBLE_CACHE_PLUGIN_CONNECTION",
     "ANSIBLE_RETRY_FILES_ENABLED",
@@ -111,7 +111,7 @@ class Inventory:
         with held(os.path.join(directory, "remedies.lock")):
             attempt = dataclasses.replace(attempt, inventory=os.path.basename(self.path))
             attempts = [*(other for other in self._all_attempts() if other.time != attempt.time), attempt]
-            text = json.dumps([dataclasses.asdict(each) for each in attempts[-_KEPT_ATTEMPTS:]], indent=1)
+            text = json.dumps([dataclasses.asdict(each) for each in attempts[-_MAX_KEPT_ATTEMPTS:]], indent=1)
             write_whole(self._attempts_file, f"{text}\n", 0o600)
 
 
@@ -126,7 +126,7 @@ def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:
 
 def users_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return a copy of an environment without the changes that ansible-runner has made to it."""
-    variables = {name: value for name, value in environment.items() if name not in _OF_RUNNER}
+    variables = {name: value for name, value in environment.items() if name not in _RUNNER_VARIABLES}
     # ansible-runner appends its own plugin directory, whose callback adds event data to each line of output.
     variables["ANSIBLE_CALLBACK_PLUGINS"] = variables.get("ANSIBLE_CALLBACK_PLUGINS", "").rpartition(os.pathsep)[0]
     # ansible-runner's default; it keeps any value of the user

@@ -20,15 +20,15 @@ from ....module_utils._data_directory.catching_up import rejection_text, rejects
 from ....module_utils._machine.systemd_jobs import queued_text
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
-from ..._desired.variables import cluster_id_of, ids_of
+from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.restore_source import HostBackup, backups_on, newest_snapshot, own_backups
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
 from ..findings.findings import APPLIED, Server, findings_of
 
-_CHANGES = 3
-_HOUR = 3600
-_SEGMENT = 64 * 2**20  # the space that etcd needs for a new WAL file
+_MAX_SHOWN_CHANGES = 3
+_HOUR_SECONDS = 3600
+_WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
 HIDDEN = "cannot be observed without become: true"
 
 
@@ -161,7 +161,7 @@ def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
     return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count)
 
 
-def _changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...]:
+def _recent_changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...]:
     """Return the three most recent changes on the hosts, the newest first.
 
     Consecutive changes with the same description on different hosts are merged if they are within an hour.
@@ -174,14 +174,14 @@ def _changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...
     changes: list[ClusterChange] = []
     for time, host, text in entries:
         last = changes[-1] if changes else None
-        if last is not None and last.text == text and host not in last.hosts and last.time - time < _HOUR:
+        if last is not None and last.text == text and host not in last.hosts and last.time - time < _HOUR_SECONDS:
             changes[-1] = dataclasses.replace(last, hosts=(host, *last.hosts))
         else:
             changes.append(ClusterChange(time, (host,), text))
-    return tuple(changes[:_CHANGES])
+    return tuple(changes[:_MAX_SHOWN_CHANGES])
 
 
-def _spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple[Space, int]]:
+def _database_spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple[Space, int]]:
     """Yield each responding member's database size and quota, with the bytes that defragmenting would free."""
     for host in observed.values():
         if host.local is not None and host.local.status is not None and host.process is not None:
@@ -206,13 +206,13 @@ def cluster_status(
     :param performance: the measurements, for the hosts that were measured.
     """
     measured = performance or {}
-    whole = _status_of(name, observed, absent, names, measured)
-    found = _clusters_of(observed)
+    whole = _single_cluster_status(name, observed, absent, names, measured)
+    found = _find_clusters(observed)
     if len(found) < 2:
         return whole
     parts = []
-    for cluster, hosts in _placed(found, observed, names):
-        part = _status_of(
+    for cluster, hosts in _assign_remaining_hosts(found, observed, names):
+        part = _single_cluster_status(
             name,
             {host: observed[host] for host in observed if host in hosts},
             {host: why for host, why in absent.items() if host in hosts},
@@ -240,7 +240,7 @@ def cluster_status(
     )
 
 
-def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
+def _find_clusters(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[str]]]:
     """Return the ID and the hosts of each cluster that has a running server.
 
     If no server runs, return every cluster of which the hosts have data.
@@ -248,7 +248,7 @@ def _clusters_of(observed: t.Mapping[str, ObservedHost]) -> list[tuple[str, set[
     clusters: dict[tuple[str, str], set[str]] = {}
     labels = label_clusters(observed)
     for host, each in observed.items():
-        cluster = cluster_id_of(each)
+        cluster = observed_cluster_id(each)
         key = (cluster, labels[host])
         if cluster:
             clusters.setdefault(key, set()).add(host)
@@ -261,7 +261,7 @@ def _runs(observed: ObservedHost) -> bool:
     return observed.process is not None or observed.local is not None
 
 
-def _placed(
+def _assign_remaining_hosts(
     found: t.Sequence[tuple[str, set[str]]], observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]
 ) -> list[tuple[str, set[str]]]:
     """Return the clusters in ``found`` with all remaining hosts assigned.
@@ -280,7 +280,7 @@ def _placed(
     return [*placed, ("", left)] if left else placed
 
 
-def _status_of(
+def _single_cluster_status(
     name: str,
     observed: t.Mapping[str, ObservedHost],
     absent: t.Mapping[str, str],
@@ -301,11 +301,11 @@ def _status_of(
     cluster = next((status.cluster_id for status in statuses), "")
     rows, listed_ids = [], set()
     for host in [*observed, *absent]:
-        member = _member_of(observed.get(host), names[host], members)
+        member = _find_member(observed.get(host), names[host], members)
         if member is not None:
             listed_ids.add(member.id)
         if host in observed:
-            row = _row(host, names[host], observed[host], member, view, cluster)
+            row = _observed_row(host, names[host], observed[host], member, view, cluster)
             applied = performance[host].after.series.get(APPLIED) if host in performance else None
             # With authentication on, a learner's applied index is only available from its metrics.
             if row.lag is None and applied:
@@ -318,19 +318,21 @@ def _status_of(
                 row = dataclasses.replace(row, problem=problem)
             rows.append(row)
         else:
-            rows.append(_unobserved(member, names[host], host, absent[host]))
-    rows += [_unobserved(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids]
+            rows.append(_unobserved_row(member, names[host], host, absent[host]))
+    rows += [
+        _unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
+    ]
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
     kept = list(backups_on(observed))
-    identity = Identity(known_ids(ids_of(observed.values())), members=tuple(names.values()))
+    identity = Identity(known_ids(cluster_id_history(observed.values())), members=tuple(names.values()))
     own = own_backups(identity, kept)[1]
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
-    fullest, free = max(_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
+    fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
     lost = find_lost_members(observed.values())
     return ClusterStatus(
         name=name,
         id=cluster,
-        quorum=True if listed else _quorum_unlisted(observed, absent),
+        quorum=True if listed else _quorum_without_member_list(observed, absent),
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
         backup=_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
@@ -348,7 +350,7 @@ def _status_of(
         fullest=fullest,
         free=free,
         findings=findings_of(name, servers),
-        changes=_changes(observed),
+        changes=_recent_changes(observed),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
@@ -356,12 +358,12 @@ def _status_of(
         unidentified=tuple(
             host
             for host, each in observed.items()
-            if len(names) > 1 and each.local is not None and each.local.may_be_healthy and not cluster_id_of(each)
+            if len(names) > 1 and each.local is not None and each.local.may_be_healthy and not observed_cluster_id(each)
         ),
     )
 
 
-def _member_of(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
+def _find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
     """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``."""
     identity = observed.data.member_id if observed is not None else ""
     if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
@@ -371,7 +373,7 @@ def _member_of(observed: ObservedHost | None, name: str, members: t.Sequence[Mem
     return next((member for member in members if member.name == name), None)
 
 
-def _unobserved(member: Member | None, name: str, host: str, problem: str) -> Row:
+def _unobserved_row(member: Member | None, name: str, host: str, problem: str) -> Row:
     """Build the row for a host or a listed member that was not observed, with ``problem`` as the reason."""
     if member is None:
         return Row(name, host, "unobserved", healthy=False, problem=problem)
@@ -379,7 +381,7 @@ def _unobserved(member: Member | None, name: str, host: str, problem: str) -> Ro
     return Row(member.label, host, role, healthy=False, id=member.id, problem=problem)
 
 
-def _hidden(observed: ObservedHost) -> str:
+def _why_unobservable(observed: ObservedHost) -> str:
     """Return why the state of a host's server cannot be observed, such as missing root privileges.
 
     Return an empty string if its endpoint was observed, or if the server is known not to run.
@@ -403,37 +405,39 @@ def _hidden(observed: ObservedHost) -> str:
 
 def _may_serve(observed: ObservedHost) -> bool:
     """Return whether the observation leaves it possible that the server is healthy."""
-    return observed.local.may_be_healthy if observed.local is not None else bool(_hidden(observed))
+    return observed.local.may_be_healthy if observed.local is not None else bool(_why_unobservable(observed))
 
 
-def _quorum_unlisted(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
+def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
     """Return the quorum status for the case that no member returned a linearizable member list.
 
     That is ``None`` (unknown) if a voter is healthy, or if the hosts that may be healthy could form a quorum. Otherwise
     it is ``False``.
     """
-    voters = [host for host in observed.values() if _votes(host)]
+    voters = [host for host in observed.values() if _is_voter(host)]
     if any(host.local is not None and host.local.healthy for host in voters):
         return None
     serving = sum(_may_serve(host) for host in voters) + len(absent)
     return None if serving and serving >= quorum(len(voters) + len(absent)) else False
 
 
-def _votes(observed: ObservedHost) -> bool:
+def _is_voter(observed: ObservedHost) -> bool:
     """Return whether a host's member is a voter. Without a status, any host with a process or data counts as such."""
     if observed.local is not None and observed.local.status is not None:
         return not observed.local.status.is_learner
     return observed.process is not None or observed.data.initialised
 
 
-def _row(host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str) -> Row:
+def _observed_row(
+    host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str
+) -> Row:
     """Build the status row of an observed host, including an explanation of any problem.
 
     :param cluster: the ID of the cluster, to recognize a host that has another cluster's data.
     """
     local = observed.local
     status = local.status if local is not None else None
-    is_other = bool(cluster) and cluster_id_of(observed) not in ("", cluster)
+    is_other = bool(cluster) and observed_cluster_id(observed) not in ("", cluster)
     identity = status.member_id if status else "" if is_other else observed.data.member_id
     server = row_of(member or Member(identity, name, peer_urls=()), local, view)
     role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
@@ -447,12 +451,14 @@ def _row(host: str, name: str, observed: ObservedHost, member: Member | None, vi
         problem = ""
     else:
         is_unstarted = member is not None and not member.started and not observed.service.queued
-        problem = _hidden(observed) or ("" if is_unstarted else _why_down(observed))
-        if data.free is not None and data.free < _SEGMENT:
+        problem = _why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))
+        if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
             place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
             problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
         if is_other:
-            problem += f", and its data belongs to another cluster ({cluster_id_of(observed)}): run quorum.etcd.site"
+            problem += (
+                f", and its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site"
+            )
     expiry = first_expiry(observed)
     settings = observed.environment or {}
     return fill(
@@ -485,7 +491,7 @@ def _why_down(observed: ObservedHost) -> str:
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:
     """Return the role of a host whose server reports no status: learner, unknown, down, proxy or none."""
-    if observed.local is not None or _hidden(observed):
+    if observed.local is not None or _why_unobservable(observed):
         return "learner" if member is not None and member.is_learner else "unknown"
     if member is not None or observed.data.initialised:
         return "down"

@@ -12,7 +12,7 @@ import typing as t
 from ....module_utils._core.duration import duration_text, moment_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned
-from ..._controller_state.tls.own import SOON
+from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
 from ..._planner.defragment import MIN_FREE_PERCENT, MIN_SIZE_BYTES
 from .status import HIDDEN, ClusterChange, ClusterStatus, Row
 
@@ -20,7 +20,7 @@ _REMEDIES = {
     "NOSPACE": "run quorum.etcd.defragment, or raise quota-backend-bytes in etcd_settings and run quorum.etcd.site",
     "CORRUPT": "replace the member (etcd_replace_members), then disarm the alarm",
 }
-_FULL = 80  # percent of the quota
+_QUOTA_WARNING_PERCENT = 80  # percent of the quota
 
 
 def table(status: ClusterStatus, now: float = 0.0) -> str:
@@ -31,20 +31,20 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
     :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
     """
     if not status.parts:
-        return _text_below(_title(status), status, now)
+        return _cluster_text(_title(status), status, now)
     unplaced = f"cluster {status.name}: hosts that are in none of these clusters, or whose cluster is unknown"
-    tables = [_text_below(_title(part) if part.id else unplaced, part, now) for part in status.parts]
+    tables = [_cluster_text(_title(part) if part.id else unplaced, part, now) for part in status.parts]
     return "\n\n".join([_parts_text(status), *tables])
 
 
-def _text_below(title: str, status: ClusterStatus, now: float) -> str:
+def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     """Format one cluster: the title, alarms and findings, the table of members, and notes on problems and backups."""
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
     if any(row.valid_until for row in status.rows):
         expiry_cells = (
             "CERTIFICATES UNTIL",
-            *(_moment(row.valid_until)[:10] if row.valid_until else "-" for row in status.rows),
+            *(_format_utc(row.valid_until)[:10] if row.valid_until else "-" for row in status.rows),
         )
         lines = [(*line, cell) for line, cell in zip(lines, expiry_cells)]
     text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
@@ -53,7 +53,9 @@ def _text_below(title: str, status: ClusterStatus, now: float) -> str:
     text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
     text += [f"  {line}" for line in status.fencing]
     soon = [
-        row.name for row in status.rows if row.valid_until is not None and row.valid_until - now < SOON.total_seconds()
+        row.name
+        for row in status.rows
+        if row.valid_until is not None and row.valid_until - now < EXPIRY_WARNING_PERIOD.total_seconds()
     ]
     if soon:
         text.append(f"  certificates of {', '.join(soon)} expire soon: run quorum.etcd.site, or replace your own")
@@ -95,17 +97,17 @@ def _title(status: ClusterStatus) -> str:
         + f": {serving} of {members} {healthy}"
     )
     if status.quorum is None:
-        title += f", quorum unknown: {_why_unknown(status.rows)}"
+        title += f", quorum unknown: {_why_quorum_unknown(status.rows)}"
     elif not status.quorum:
         title += ", no quorum"
     if waiting:
-        title += f"; {_standing_by(waiting)}"
+        title += f"; {_standby_summary(waiting)}"
     if status.unidentified:
         title += f". Not known whether in {'this' if status.id else 'one'} cluster: {', '.join(status.unidentified)}"
     return title
 
 
-def _standing_by(rows: t.Sequence[Row]) -> str:
+def _standby_summary(rows: t.Sequence[Row]) -> str:
     """Summarize the standby members: how many are healthy, and how far they are behind the leader.
 
     Learners that run but do not respond have no leader, and are reported as cut off.
@@ -122,7 +124,7 @@ def _standing_by(rows: t.Sequence[Row]) -> str:
 
 def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
     """Format the most recent changes as the lines of a table, or return an empty list if there are no changes."""
-    rows = [(_moment(change.time), ", ".join(change.hosts), change.text) for change in changes]
+    rows = [(_format_utc(change.time), ", ".join(change.hosts), change.text) for change in changes]
     return aligned([("LAST CHANGES", "HOSTS", "WHAT"), *rows]) if rows else []
 
 
@@ -169,12 +171,12 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
     """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting."""
     space = status.fullest
     is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
-    if space is not None and (space.percent >= _FULL or is_loose):
+    if space is not None and (space.percent >= _QUOTA_WARNING_PERCENT or is_loose):
         free = size_text(status.free)
         yield f"  space: {space.percent} % of {size_text(space.limit)} used, defragmenting frees {free}"
 
 
-def _why_unknown(rows: t.Sequence[Row]) -> str:
+def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
     """Explain why it is unknown whether the cluster has a quorum."""
     reasons = []
     if any(row.denied and row.version for row in rows):
@@ -189,7 +191,7 @@ def _why_unknown(rows: t.Sequence[Row]) -> str:
 
 def _cells(row: Row) -> tuple[str, ...]:
     """Return the table cells of a member's row, with ``-`` for missing values."""
-    since = _moment(row.since) if row.since is not None else "-"
+    since = _format_utc(row.since) if row.since is not None else "-"
     return (
         row.name,
         row.id or "-",
@@ -205,6 +207,6 @@ def _cells(row: Row) -> tuple[str, ...]:
     )
 
 
-def _moment(since: float) -> str:
+def _format_utc(since: float) -> str:
     """Format seconds since the epoch as a UTC time, such as ``2026-12-21 14:05:00Z``."""
     return dt.datetime.fromtimestamp(since, tz=dt.timezone.utc).strftime("%Y-%m-%d %H:%M:%SZ")

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
     has_same_content,
     inventory_text,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables import defaults_of, variables_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables import role_defaults, server_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
@@ -264,8 +264,8 @@ def specs_of(text: str, servers: t.Sequence[ObservedServer]) -> list[MemberSpec]
     specs = []
     for server in servers:
         own = group["hosts"][server.host] or {}
-        described = variables_of(server.observed, server.member, server.host)
-        defaults = defaults_of(server.observed, described, server.host)
+        described = server_variables(server.observed, server.member, server.host)
+        defaults = role_defaults(server.observed, described, server.host)
         variables = {"inventory_hostname": server.host, **defaults, **(group.get("vars") or {}), **own}
         variables = {name: rendered(value, variables) for name, value in variables.items()}
         fields = ("name", "address", "listen_address", "client_port", "peer_port", "service", "user", "data_dir")

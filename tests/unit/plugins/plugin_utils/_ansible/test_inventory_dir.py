@@ -20,7 +20,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir import (
     existing,
-    is_read,
+    is_parsed_as_inventory,
     keep_out,
     shared,
 )
@@ -144,7 +144,7 @@ def test_a_name_that_somebody_chose_stays_and_is_reported(tmp_path: Path) -> Non
         notes, warnings = keep_out({path: "etcd_status_file"}, [str(inventory.directory)], check_mode=False)
         assert not notes
         assert [("etcd_status_file" in warning) for warning in warnings] == [True] * count
-    assert not is_read(status, [str(inventory.directory / "hosts"), "etcd1,"])
+    assert not is_parsed_as_inventory(status, [str(inventory.directory / "hosts"), "etcd1,"])
 
 
 def test_a_cluster_in_two_inventories_has_one_directory(tmp_path: Path) -> None:

@@ -20,17 +20,17 @@ def test_a_copy_says_how_far_it_is(tmp_path: Path, monkeypatch: pytest.MonkeyPat
     """Another program copies the file, as ssh does. What it has read shows how far it is."""
     file, shown = tmp_path / "restore.db", list[str]()
     file.write_bytes(bytes(10_000))
-    monkeypatch.setattr(transfer, "_REPORT", 0.05)
+    monkeypatch.setattr(transfer, "_PROGRESS_INTERVAL_SECONDS", 0.05)
     monkeypatch.setattr(transfer, "show", shown.append)
     pipe = subprocess.PIPE
     with subprocess.Popen([sys.executable, "-c", READS, str(file)], stdin=pipe, stdout=pipe) as copy:
         assert copy.stdout is not None
         copy.stdout.readline()
-        with transfer._telling(lambda: transfer._read_until(str(file)), "{} of {{name}}"):
+        with transfer._showing_progress(lambda: transfer._read_offset(str(file)), "{} of {{name}}"):
             while not shown:
                 time.sleep(0.01)
         copy.communicate()
     count = len(shown)
     time.sleep(0.15)
     assert shown == ["2.9 KiB of {{name}}"] * count, "and nothing after the end"
-    assert transfer._read_until(str(file)) == 0
+    assert transfer._read_offset(str(file)) == 0

@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    OWNER,
+    OWNER_FILE,
     claim,
     claim_copies,
     directory_of_play,
@@ -71,7 +71,7 @@ class Controller:
         (directory / "etcdctl.env").write_text(text)
 
     def text(self, name: str = "etcd") -> str:
-        return (self.top / ".etcd/pki" / name / OWNER).read_text()
+        return (self.top / ".etcd/pki" / name / OWNER_FILE).read_text()
 
 
 @pytest.fixture
@@ -160,7 +160,7 @@ def test_it_is_not_guessed(controller: Controller) -> None:
         f"etcd_tls_dir={own}",
         f"etcd_tls_dir={own}-2",
     ], "a line for each way out"
-    (controller.top / ".etcd/pki/etcd" / OWNER).write_text("<<<<<<< HEAD\n{")
+    (controller.top / ".etcd/pki/etcd" / OWNER_FILE).write_text("<<<<<<< HEAD\n{")
     with pytest.raises(InvalidInput, match=r"cluster\.json cannot be read"):
         own_directory(own, PRODUCTION)
 
@@ -268,7 +268,7 @@ def test_a_damaged_file(controller: Controller) -> None:
     """As after a merge. Without it, the members tell whose the authorities are."""
     cluster = formed(PRODUCTION, "c1")
     controller.run(cluster)
-    file = controller.top / ".etcd/pki/etcd" / OWNER
+    file = controller.top / ".etcd/pki/etcd" / OWNER_FILE
     correct = file.read_text()
     file.write_text("<<<<<<< HEAD\n")
 
@@ -383,7 +383,7 @@ def test_copies_of_snapshots_go_with_their_cluster(controller: Controller) -> No
     path = own_copies(str(former), cluster, pki)
     claim_copies(path, cluster)
     assert own_copies(str(former), cluster, pki, reads=True) == path
-    assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER]
+    assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER_FILE]
     assert sorted(file.name for file in former.iterdir()) == ["a.db", "a.db.json"]
 
 
@@ -399,5 +399,5 @@ def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(cont
     assert own_copies(default, staging, pki, reads=True) != str(production)
     path = own_copies(default, staging, pki)
     claim_copies(path, staging)
-    assert [file.name for file in Path(path).iterdir()] == [OWNER]
+    assert [file.name for file in Path(path).iterdir()] == [OWNER_FILE]
     assert own_copies(default, staging, pki) == path, "the next backup uses the same directory"

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text, seconds_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
-    calendar,
+    calendar_expression,
     check_backup,
     check_timers,
     digest,
@@ -52,7 +52,7 @@ OPTIONS = {
     ],
 )
 def test_periods_begin_at_the_same_time_on_every_host(every: str, expected: str) -> None:
-    assert calendar(seconds_of(every)) == expected
+    assert calendar_expression(seconds_of(every)) == expected
 
 
 @pytest.mark.parametrize("every", ["1m", "15m", "1h", "6h", "1d"])
@@ -64,7 +64,7 @@ def test_clusters_do_not_begin_at_the_same_time(every: str) -> None:
     assert len(set(offsets)) > 2
     assert max(offsets) < seconds_of(every) / 2, "the program rounds to the nearest period"
     for offset, one in zip(offsets, files):
-        assert f"OnCalendar={calendar(seconds_of(every), offset)}\n" in one["timer"]
+        assert f"OnCalendar={calendar_expression(seconds_of(every), offset)}\n" in one["timer"]
         assert re.search(rf":{offset // 60:02}(/\d+)?:{offset % 60:02} UTC", one["timer"])
 
 

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settings_table as _settings_table
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_checks import _CHECKS, OWNED
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_checks import _CHECKS_BY_KIND, OWNED
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import environment, merge, names, setting
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
@@ -57,7 +57,7 @@ class TestEnvironment:
 class TestTable:
     def test_rows_are_whole(self) -> None:
         for name, (kind, since, until, _default) in _settings_table.SETTINGS.items():
-            assert kind in _CHECKS, name
+            assert kind in _CHECKS_BY_KIND, name
             assert (kind == "choice") == (name in _settings_table.CHOICES), name
             for word in since.split():
                 assert re.fullmatch(r"3\.[4-7](\.\d+)?", word), name

@@ -223,7 +223,7 @@ def test_a_renewed_authority_of_another_tool_may_sign_the_same(tmp_path: Path) -
     texts = authority_of_openssl(tmp_path, f"{CA},pathlen:0", IDENTIFIER)
     now = dt.datetime.now(dt.timezone.utc)
     renewed = certificates.renewed(certificates.read_authority(*texts, now, path="ca.crt"), now)
-    assert not certificates.accepts_successor([renewed.certificate])
+    assert not certificates.can_cross_sign([renewed.certificate])
 
     (tmp_path / "extensions").write_text("authorityKeyIdentifier=keyid,issuer:always")
     openssl(tmp_path, "req", "-new", "-config", "cnf", "-key", "ca.key", "-subj", "/CN=app", "-out", "request")

@@ -21,14 +21,18 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedPath
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import OWNER, claim, give
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    OWNER_FILE,
+    assign_directory,
+    claim,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     CLIENTS,
     PEERS,
     Directory,
     Update,
-    digest_of,
+    ca_file_digest,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import host_files
@@ -87,7 +91,7 @@ class Reporting(Cluster):
 
     def trust(self, kind: str, text: str) -> None:
         """Give the first host a CA file with a name that fits its content, as root on that host can."""
-        name = f"{kind}-{digest_of(text)}.crt"
+        name = f"{kind}-{ca_file_digest(text)}.crt"
         self.files["etcd1"][name] = text
         self.environments["etcd1"][SETTINGS[kind]] = f"/etc/etcd/tls/{name}"
 
@@ -341,7 +345,7 @@ def test_a_host_does_not_get_another_clusters_ca(tmp_path: Path, how: str, has_d
     if has_directory:
         staging.site()
     if layout == "unrecorded":
-        Path(production.directory.path, OWNER).unlink()
+        Path(production.directory.path, OWNER_FILE).unlink()
     staging.imitate(production, how)
     assert not staging.can_sign_with(production)
 
@@ -351,8 +355,8 @@ def test_an_id_that_a_host_had_recorded_does_not_mislead_its_real_owner(tmp_path
     assert (staging.site(), production.site()) == ("etcd", "etcd-2")
     staging.data = dict(production.data)
     assert staging.site() == "etcd"
-    give(staging.directory.path, staging.hosts().owner)
-    assert Path(production.directory.path, OWNER).exists()
+    assign_directory(staging.directory.path, staging.hosts().owner)
+    assert Path(production.directory.path, OWNER_FILE).exists()
     assert production.site() == "etcd-2"
 
 

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
-    AUTHORITY_LIFE,
+    CA_LIFETIME,
     Authority,
     cross_sign,
     make_authority,
@@ -309,7 +309,7 @@ def test_an_intermediate_authority_that_expires_soon_is_named(cluster: Cluster) 
     ):
         (company / name).write_text(text)
     assert not cluster.plan().notes
-    cluster.now = NOW + AUTHORITY_LIFE - dt.timedelta(days=20)
+    cluster.now = NOW + CA_LIFETIME - dt.timedelta(days=20)
     (note,) = cluster.plan().notes
     assert f"{company}/ca.crt expires on " in note
 

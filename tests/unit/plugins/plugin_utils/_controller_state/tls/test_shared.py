@@ -19,7 +19,7 @@ from ansible.utils.vars import load_extra_vars
 from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, owner_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, read_owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates, shared
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.cluster import trusted_by_members
@@ -50,7 +50,7 @@ class Neighbour(Cluster):
         self.default = str(default)
         self.owner = NamedCluster((f"c{number}",), (f"10.0.{number}.1:2380",), ("etcd1",), "etcd", (f"{number}.yml",))
 
-    def own(self, *, check_mode: bool = False) -> shared.OwnAuthorities:
+    def own(self, *, check_mode: bool = False) -> shared.ClusterCADirectory:
         accepted = trusted_by_members(self.specs, self.observe()).get(CLIENTS, ())
         return shared.own_authorities(
             self.default, self.owner, accepted, Directory, is_certified=self.is_certified, check_mode=check_mode
@@ -228,11 +228,11 @@ def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, not
     assert own.path == path
     assert note in own.note
     if named:
-        assert owner_of(path) == blank, "which later runs find by that"
+        assert read_owner(path) == blank, "which later runs find by that"
         again = shared.own_authorities(
             str(default), blank, (), Directory, is_certified=lambda _authorities: False, check_mode=False
         )
-        assert again == shared.OwnAuthorities(path)
+        assert again == shared.ClusterCADirectory(path)
 
 
 @pytest.mark.parametrize("variables", [{}, {"tls": "false"}], ids=["", "without TLS"])

@@ -51,7 +51,7 @@ def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.Authority:
         key.public_key(),
         x509.SubjectKeyIdentifier(b"\1" * 20),
     )
-    return certificates.Authority(certificates._authority_certificate(own, own, key, NOW, 10 * YEAR), key)
+    return certificates.Authority(certificates._build_ca_certificate(own, own, key, NOW, 10 * YEAR), key)
 
 
 @functools.lru_cache(maxsize=None)

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.deci
     AUTOMATIC,
     DAY,
     MANUAL,
-    TRIES,
+    MAX_RUNS_PER_DAY,
     Attempt,
     Remedy,
     failure,
@@ -59,7 +59,7 @@ def test_a_cluster_whose_data_or_quorum_is_at_stake_is_left_to_a_person(stake: d
 
 
 def test_a_playbook_that_does_not_help_is_not_run_forever() -> None:
-    attempts = [Attempt("main", SITE, 100.0 * number, "unchanged") for number in range(1, TRIES + 1)]
+    attempts = [Attempt("main", SITE, 100.0 * number, "unchanged") for number in range(1, MAX_RUNS_PER_DAY + 1)]
     assert "3 times" in objection(DOWN, attempts, 1000.0)
     assert not objection(DOWN, attempts[1:], 1000.0)
     assert not objection(DOWN, attempts, 101.0 + DAY)
@@ -76,7 +76,7 @@ def test_a_notification_that_has_waited_for_a_run_is_answered_by_it() -> None:
 
 
 def test_runs_that_a_clock_has_dated_later_do_not_keep_others_back() -> None:
-    attempts = [Attempt("main", SITE, 9000.0, "changed")] * TRIES
+    attempts = [Attempt("main", SITE, 9000.0, "changed")] * MAX_RUNS_PER_DAY
     assert not has_run_since(DOWN, attempts, 100.0, 110.0)
     assert not objection(DOWN, attempts, 110.0)
 

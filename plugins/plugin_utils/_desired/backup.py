@@ -127,7 +127,7 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: object) -> dict[str, t.Any]:
-    """Build the ``environment`` option of ``schedule``: restic's variables, and etcdctl's login if there is a user."""
+    """Build the environment of scheduled backups: restic's variables, and etcdctl's login if there is a user."""
     return {**restic, **({"ETCDCTL_USER": user, "ETCDCTL_PASSWORD": password} if user else {})}
 
 

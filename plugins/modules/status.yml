@@ -95,7 +95,7 @@ RETURN:
             description: What is wrong, with the evidence.
             type: str
             sample: >-
-              the disk is slow: 99 % of 312 writes to the log in 2 s took up to 48 ms, and etcd needs less than 10 ms
+              the disk is slow: 99 % of 312 writes to the WAL in 2 s took up to 48 ms, and etcd needs less than 10 ms
           remedy:
             description: A suggestion for how to fix the problem.
             type: str

@@ -61,7 +61,7 @@ def test_one_member_takes_the_snapshot_of_a_period(cluster: Cluster) -> None:
     run = cluster.site()
     assert not run.changes
     assert run.remote_tasks("etcd2") == ["quorum.etcd.etcd : Observe the host"]
-    assert "proven; 1 kept" in cluster.play("quorum.etcd.status").output
+    assert "verified; 1 kept" in cluster.play("quorum.etcd.status").output
     host = next(cluster.host(name) for name, files in backups(cluster).items() if files)
     host.run(f"printf x | dd of=$(ls {PLACE}/*.db) bs=1 seek=5000 conv=notrunc")
     damaged = cluster.play("quorum.etcd.status").output

@@ -55,7 +55,7 @@ def test_keys_that_were_deleted_by_mistake(cluster: Cluster) -> None:
     cluster.etcdctl("del /app/ --prefix", "put /app/later 1")
     moment = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(deleted - 1))
     status = cluster.play("quorum.etcd.status").output
-    assert "any moment" in status
+    assert "point-in-time recovery is possible" in status
     run = cluster.play(RESTORE, "--check", etcd_restore=moment)
     assert re.search(rf"{moment}, .* ago(, revision [\d,]+.*)?, from the log on", run.output)
     assert "the same content as the members then" in run.output

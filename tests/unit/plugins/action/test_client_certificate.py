@@ -163,7 +163,7 @@ def test_a_new_authority_replaces_the_certificate_and_the_previous_stays_trusted
     application.run()
     before = application.certificate("ca.crt")
     application.change(replace=True)
-    assert application.run()["reason"] == "client.crt is of another authority"
+    assert application.run()["reason"] == "client.crt is from another CA"
     present, previous = certificates.read_certificates((application.path / "ca.crt").read_text())
     assert previous == before
     assert certificates.is_issuer(present, application.certificate())

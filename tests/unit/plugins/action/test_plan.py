@@ -473,7 +473,7 @@ def test_a_host_must_be_one_of_those_planned_for() -> None:
 
 
 def test_an_unknown_host_is_reported() -> None:
-    with pytest.raises(InvalidInput, match="etcd_hosts has etcd8, etcd9"):
+    with pytest.raises(InvalidInput, match="not in the inventory: etcd8, etcd9"):
         gather("etcd1", [*HOSTS, "etcd8", "etcd9"], variables(hostvars(observe(world()))))
 
 

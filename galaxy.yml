@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: etcd
-version: 1.0.0
+version: 1.1.0
 readme: README.md
 authors:
   - the quorum.etcd authors
@@ -15,11 +15,8 @@ tags:
   - etcd
   - cluster
 dependencies: {}
-# The public repository. After a change of this line, run ".venv/bin/python -m tests.tools.repository" for all others.
-repository: https://example.com/quorum/etcd
-homepage: https://example.com/quorum/etcd
-documentation: https://example.com/quorum/etcd/blob/main/docs/README.md
-issues: https://example.com/quorum/etcd/issues
+# The collection has no public repository. Ansible Galaxy requires this URL before it accepts a collection.
+repository: ""
 build_ignore:
   - .ansible
   - .cache
@@ -33,6 +30,7 @@ build_ignore:
   - .yamllint
   - ansible.cfg
   - changelogs/.plugin-cache.yaml
+  - docs/docsite/antsibull-docs.cfg
   - docs/docsite/conf.py
   - docs/docsite/navigation.md
   - docs/docsite/static

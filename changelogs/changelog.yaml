@@ -3,62 +3,108 @@ ancestor: null
 releases:
   1.0.0:
     changes:
-      breaking_changes:
-        - '``quorum.etcd.stop`` asks for confirmation. In scripts, add ``-e etcd_stop=true``,
-          or name hosts with ``--limit``.'
-        - Playbooks fail without the group ``etcd`` or without an inventory. They
-          did nothing and succeeded.
-        - Without ``etcd_version``, a running cluster keeps its version. It was upgraded
-          to the newest one known.
-        - 'Without ``etcd_tls``, new clusters have TLS, and running ones stay as they
-          are. To change one, begin with ``etcd_tls: optional``.'
-        - Certificate authorities and copies of backups are in ``.etcd`` beside the
-          inventory. Existing ``pki`` and ``backups`` stay where they are, unless
-          the inventory is a directory. Then they are moved.
-        - '``etcd_remove_members`` and ``etcd_replace_members`` name members as they
-          are called now, not the hosts that are to get these names.'
-        - '``etcd_container_options``, mounts and limits reach the engine as they
-          are written. Remove quotes that were meant for a shell.'
-        - '``etcd_backup_dir`` must be absolute, and not below ``/tmp`` for scheduled
-          backups.'
-        - 'The module ``kv`` deletes all keys of a cluster only with ``all_keys: true``,
-          and stores dictionaries, lists, numbers and booleans as JSON.'
-        - 'The role ``dnsmasq`` keeps a dnsmasq that already serves on a host. To
-          get one back that an earlier version has replaced, run the role with ``dnsmasq_state:
-          absent``, then ``systemctl enable --now dnsmasq``, then ``quorum.etcd.site``.'
-        - Members reach each other without the HTTP proxy of their machines. The first
-          run restarts those that use it, one at a time.
       release_summary: |-
-        The first version.
+        The first stable release. If you used a development version (0.1.0), read ``docs/upgrading-the-collection.md``.
 
-        * ``quorum.etcd.site`` creates and changes clusters of etcd 3.4 to 3.7. It refuses what is not safe.
-        * New clusters have TLS. The collection creates and renews the certificates, or takes your own.
-        * Members find each other by the inventory, by DNS records or through a registry.
-        * Members run as services of systemd, in Docker or Podman containers, or from a Procfile.
-        * Releases and images come from mirrors, the controller, the Go module proxy or the distribution.
-        * Upgrades and downgrades follow etcd's own rules. A member that does not become healthy is rolled back.
-        * Members join, leave, move to other addresses and are replaced by changes of the inventory.
-        * Clusters that something else has set up are adopted with their data.
-        * ``quorum.etcd.backup`` and a timer take proven snapshots, and store them in a restic repository, too.
-        * ``quorum.etcd.restore`` goes back to a snapshot, or brings a cluster back from the one disk that is left.
-        * ``quorum.etcd.status``, ``stop``, ``defragment`` and ``destroy`` are for daily work.
-        * Authentication, users and their permissions are variables (``etcd_auth``, ``etcd_users``).
-        * Modules, a lookup and an inventory plugin do single things without the roles, such as to read keys.
-        * Alert rules and a dashboard for Prometheus and Grafana.
-        * Guides and examples for Kubernetes and Patroni.
-
-        Users of earlier commits have to know the changes below.
-    fragments:
-      - 0.1.0.yml
-      - desired.yml
-      - dns.yml
-      - files.yml
-      - hosts.yml
-      - keys.yml
-      - moves.yml
-      - names.yml
-      - planner.yml
-      - released.yml
-      - settings.yml
-      - text.yml
+        * ``quorum.etcd.site`` creates, changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and adopts
+          existing clusters.
+        * Members run under systemd, in Docker or Podman, or from a Procfile. They bootstrap from the inventory, DNS or
+          a discovery service.
+        * The collection manages TLS certificates, authentication and users.
+        * Backups are verified snapshots, optionally stored with restic. ``quorum.etcd.restore`` recovers from a
+          snapshot or a surviving member.
+        * Modules, a lookup, an inventory plugin, Prometheus alert rules and a Grafana dashboard are included.
     release_date: '2026-12-21'
+  1.1.0:
+    changes:
+      release_summary: >-
+        This release adds point-in-time recovery, standby data centers, rolling reboots and inventory generation for
+        existing clusters. It also fixes several security problems. Read ``docs/upgrading-the-collection.md`` before you
+        upgrade.
+      major_changes:
+        - >-
+          etcd role - add point-in-time recovery, such as ``etcd_restore=2026-12-21T14:05``. If backups are scheduled,
+          each member now also archives its WAL, unless ``etcd_backup_log_every`` is 0.
+        - >-
+          etcd role - add standby members in a second data center (``etcd_datacenter``), with the playbooks
+          ``switchover`` and ``failover``, and with fencing against a split brain.
+        - >-
+          adopt playbook - generate the inventory for an existing cluster, including members in Docker, Podman and
+          kubeadm's static pods. The playbook ``unadopt`` undoes an adoption.
+        - >-
+          reboot playbook - reboot the hosts of a cluster one at a time. The command ``etcd-away`` and the variable
+          ``etcd_shutdown_wait`` protect the quorum during reboots that other tools start.
+      minor_changes:
+        - etcd role - upgrade across several minor versions in one run, and downgrade from etcd 3.5 to 3.4.32 or newer.
+        - etcd role - move a member's data or WAL to another disk when ``etcd_data_dir`` or ``wal-dir`` changes.
+        - etcd role - add ``etcd_replace_lost``, which replaces a member that has lost its data automatically.
+        - etcd role - add the ``etcd_connect_*`` variables, for clusters with separate CAs for servers and clients.
+        - etcd role - support ansible-core 2.22 and the strategy ``mitogen_linear``, and use pipelining by default.
+        - restore playbook - add ``etcd_restore_keys``, which restores a key prefix into a running cluster.
+        - history and usage playbooks - show who changed which key, and which keys fill the database.
+        - status playbook - report why a cluster is slow or a member is down, and which hosts need a reboot.
+        - alerts rulebook - repair clusters with Event-Driven Ansible when Prometheus alerts fire.
+      breaking_changes:
+        - >-
+          etcd role - refuse configuration directories, binaries and backup directories that an unrelated user can
+          modify. Files that belong to ``etcd_user`` are given to root automatically.
+        - >-
+          etcd role - require ``ANSIBLE_VAULT_ENCRYPT_IDENTITY`` to encrypt CA keys if there are several vault
+          identities, and ``etcd_tls_dir`` for TLS without an inventory file.
+      security_fixes:
+        - >-
+          etcd role - a compromised host can no longer make the controller send, include or write arbitrary files, or
+          obtain certificates for arbitrary names or from another cluster's CA.
+        - >-
+          etcd role - clusters with the same name, and copies of a project, no longer share a CA unnoticed. The next
+          runs separate existing clusters.
+        - >-
+          etcd role - the service user can no longer gain root privileges through binaries, configuration files or
+          symbolic links. Temporary etcd servers run without root privileges, and backup units run in a sandbox.
+        - etcd role - a renewed CA certificate keeps its name constraints and extended key usage.
+        - auth, release - passwords of users and mirrors no longer appear in results or logs.
+        - >-
+          client_certificate - an application can no longer obtain another application's private key through a symbolic
+          link.
+        - release - warn if an archive has no pinned checksum, and do not follow redirects from ``https`` to ``http``.
+        - server_info - do not return a private key that is in the same file as a certificate.
+      bugfixes:
+        - >-
+          etcd role - require ``etcd_allow_downtime`` to restart an unresponsive member whose vote the cluster needs.
+          Such a restart could cost the quorum.
+        - etcd role - do not stop a member that is still receiving or reading data after ``etcd_start_timeout``.
+        - etcd role - concurrent runs that replace the same member no longer remove its data.
+        - >-
+          etcd role - new members serve at ``ansible_host`` if the host has that address, and never at a temporary IPv6
+          address.
+        - etcd role - refuse certificates and CAs that etcd would reject, and a quota below the size of the database.
+        - >-
+          etcd role - members keep running, and keep their data, when a distribution's etcd package is updated or
+          removed.
+        - etcd role - ``etcd_container_engine_install`` no longer replaces ``docker-ce``, which stopped all containers.
+        - backup playbook - back up large databases, for which ``etcdctl`` needs more than 15 seconds.
+        - backup playbook - an unmounted share or a mistyped location no longer becomes a new restic repository.
+        - >-
+        - >-
+          restore playbook - select the newest backup by revision instead of by the clock, and never select the backup
+          of
+          another cluster only because it has the same name.
+        - restore playbook - a cluster that is restored on new machines keeps its CAs and its backup schedule.
+        - defragment - do not remove files in check mode.
+        - dnsmasq role - do not remove the records of another inventory's members.
+    modules:
+      - description: Show who changed which key, and when.
+        name: history_info
+        namespace: ''
+      - description: Restore keys from a snapshot or a point in time into a running cluster.
+        name: restore_keys
+        namespace: ''
+      - description: Show which keys use the space in a database or a snapshot.
+        name: usage_info
+        namespace: ''
+    plugins:
+      callback:
+        - description: Write the outcome of a run to a file.
+          name: outcome
+          namespace: null
+    release_date: '2026-12-26'

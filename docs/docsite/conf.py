@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sphinx's settings for the site that ``make docsite`` builds."""
+"""Configure Sphinx for the site that ``make docsite`` builds."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ project_copyright = f"2026, {author}"
 version = release = _GALAXY["version"]
 
 extensions = ["myst_parser", "sphinx_antsibull_ext"]
-myst_heading_anchors = 4  # links name headings as on a repository's pages
+myst_heading_anchors = 4  # headings get the same anchors as on GitHub
 
 highlight_language = "text"
 
@@ -33,7 +33,7 @@ html_show_sphinx = False
 html_copy_source = False
 html_use_index = False
 
-# What generated pages refer to in Ansible's own documentation. Sphinx would need a network to look it up.
+# The labels in Ansible's own documentation that generated pages refer to. Intersphinx would need network access.
 _ANSIBLE = {
     "action_plugins": "plugins/action.html",
     "ansible_configuration_settings": "reference_appendices/config.html",
@@ -47,5 +47,5 @@ def _link_ansible(_app: t.Any, _environment: t.Any, node: t.Any, text: nodes.Nod
 
 
 def setup(app: t.Any) -> None:
-    """Called by Sphinx."""
+    """Register the handler that resolves references to Ansible's documentation."""
     app.connect("missing-reference", _link_ansible)

@@ -1,9 +1,5 @@
 ---
-# for antsibull-docs, which also links what galaxy.yml names
-extra_links:
-  - description: Guides
-    url: https://example.com/quorum/etcd/blob/main/docs/README.md
-
+# antsibull-docs adds these links to the page of every plugin.
 communication:
   forums:
     - topic: Ansible Forum, for questions

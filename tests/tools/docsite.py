@@ -2,16 +2,17 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the documentation's site in ``.cache/docsite/html``: the guides, and a page for each module, plugin and role.
+"""Build the documentation site in ``.cache/docsite/html``: the guides, and a page for each module, plugin and role.
 
     python -m tests.tools.docsite
 
-Pages are written once, as Markdown that reads well in the repository. The site begins with the README. Links to files
-that are no pages lead to the repository.
+The guides are the Markdown files of the repository, and the README is the start page. A link to a file that is not part
+of the site leads to the public repository. If there is no public repository, the site shows the path of the file.
 """
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -19,40 +20,47 @@ from pathlib import PurePosixPath
 
 from . import environment
 from .environment import CACHE, PUBLISH, ROOT
-from .pages import in_repository, with_links
+from .pages import repository_url, with_links
 
 SITE = CACHE / "docsite"
 SOURCE = SITE / "source"
+SETTINGS = ROOT / "docs" / "docsite"
 
-# instead of a label that only Ansible's own documentation has
+# Replaces a reference to a label that exists only in Ansible's own documentation.
 CALLBACKS = "`its documentation <https://docs.ansible.com/ansible/latest/plugins/callback.html>`__"
 
-# files of the repository that have another name on the site
+# antsibull-docs writes a button for the repository even if its URL in galaxy.yml is empty.
+_LINK_WITHOUT_URL = re.compile(r'(?m)^ *- title: .*\n *url: ""\n(?: *external: .*\n)?')
+
+# The files of the repository that have a different name on the site.
 NAMES = {"README.md": "index.md", "docs/README.md": "guides.md", "CHANGELOG.md": "changelog.md"}
 
 
-def _on_site(path: PurePosixPath) -> str:
+def _site_url(path: PurePosixPath) -> str | None:
     if path.parent == PurePosixPath("plugins/modules"):
         return f"reference/{path.stem}_module.rst"
     if str(path) in NAMES or path.parent == PurePosixPath("docs"):
         return NAMES.get(str(path), path.name)
-    return in_repository(path)
+    return repository_url(path)
 
 
 def write_sources() -> None:
-    """Collect what Sphinx reads."""
+    """Write the source files for Sphinx."""
     shutil.rmtree(SITE, ignore_errors=True)
     (SOURCE / "reference").mkdir(mode=0o755, parents=True)
     options = ("--use-current", "--squash-hierarchy", "--fail-on-error", "--dest-dir", str(SOURCE / "reference"))
-    _call("antsibull-docs", "collection", *options, "quorum.etcd")
+    config = ("--config-file", str(SETTINGS / "antsibull-docs.cfg"))
+    _call("antsibull-docs", *config, "collection", *options, "quorum.etcd")
+    for page in (SOURCE / "reference").glob("*.rst"):
+        page.write_text(_LINK_WITHOUT_URL.sub("", page.read_text()))
     for page in (SOURCE / "reference").glob("*_callback.rst"):
         page.write_text(page.read_text().replace(":ref:`callback_plugins`", CALLBACKS))
     for page in [*(ROOT / "docs").glob("*.md"), ROOT / "README.md", ROOT / "CHANGELOG.md"]:
         name = NAMES.get(page.relative_to(ROOT).as_posix(), page.name)
-        (SOURCE / name).write_text(with_links(page, _on_site))
+        (SOURCE / name).write_text(with_links(page, _site_url))
     shutil.copy(ROOT / "docs" / "run.svg", SOURCE)
     with (SOURCE / "index.md").open("a") as start:
-        start.write(f"\n{(ROOT / 'docs' / 'docsite' / 'navigation.md').read_text()}")
+        start.write(f"\n{(SETTINGS / 'navigation.md').read_text()}")
 
 
 def _call(program: str, *arguments: str) -> None:
@@ -62,7 +70,7 @@ def _call(program: str, *arguments: str) -> None:
 def main() -> int:
     try:
         write_sources()
-        settings = ("--fail-on-warning", "--keep-going", "--quiet", "--conf-dir", str(ROOT / "docs" / "docsite"))
+        settings = ("--fail-on-warning", "--keep-going", "--quiet", "--conf-dir", str(SETTINGS))
         _call("sphinx-build", *settings, str(SOURCE), str(SITE / "html"))
     except subprocess.CalledProcessError as error:
         return int(error.returncode)

@@ -2,12 +2,15 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the archive, and check it as Ansible Galaxy does when one is published. A warning is a failure.
+"""Build the archive in ``.cache/galaxy``, and run Ansible Galaxy's import checks on it. A warning is a failure.
 
     python -m tests.tools.galaxy
 
-Galaxy shows each README without the files beside it, so in the archive these link to the repository's page. The linters
-that Galaxy also runs are stages of their own.
+Galaxy shows each README without the other files, so the READMEs in the archive link to the public repository. The
+linters that Galaxy also runs are separate stages.
+
+Galaxy rejects a collection without a repository URL. While ``galaxy.yml`` has no such URL, the archive names the
+checkout as its repository, so that the other checks can run. That archive is not meant to be distributed.
 """
 
 from __future__ import annotations
@@ -17,20 +20,27 @@ import shutil
 import subprocess
 import sys
 
+import yaml
+
 from . import environment
 from .environment import CACHE, PUBLISH, ROOT
-from .pages import in_repository, with_links
+from .pages import REPOSITORY, repository_url, with_links
 
 ARCHIVE = CACHE / "galaxy"
 SOURCE = CACHE / "galaxy-source"
 
 
 def write_source() -> None:
-    """Copy the checkout, with links that work without it."""
+    """Copy the checkout, and adapt the copy to Galaxy."""
     shutil.rmtree(SOURCE, ignore_errors=True)
     shutil.copytree(ROOT, SOURCE, ignore=shutil.ignore_patterns(".git", ".cache", ".venv", "tests"))
-    for page in (ROOT / "README.md", *ROOT.glob("roles/*/README.md")):
-        (SOURCE / page.relative_to(ROOT)).write_text(with_links(page, in_repository))
+    if REPOSITORY:
+        for page in (ROOT / "README.md", *ROOT.glob("roles/*/README.md")):
+            (SOURCE / page.relative_to(ROOT)).write_text(with_links(page, repository_url))
+    else:
+        print("galaxy.yml has no repository, so Galaxy would reject the collection. Checking everything else.")
+        metadata = yaml.safe_load((ROOT / "galaxy.yml").read_text())
+        (SOURCE / "galaxy.yml").write_text(yaml.safe_dump({**metadata, "repository": ROOT.as_uri()}))
 
 
 def main() -> int:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pages of the repository for places without its other files, where relative links would lead nowhere."""
+"""Rewrite the relative links of Markdown pages that are shown outside the repository."""
 
 from __future__ import annotations
 
@@ -14,23 +14,33 @@ import yaml
 
 from .environment import ROOT
 
-REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text())["repository"]
+REPOSITORY: str = yaml.safe_load((ROOT / "galaxy.yml").read_text())["repository"]
+"""The URL of the public repository, or an empty string if there is none."""
 
-# [text](target) and [text]: target, where the target is neither an address nor a heading of the same page
-_LINK = re.compile(r"(?m)(\]\(|^\[.+\]: )(?![a-z]+:|#)([^)#\s]+)")
+# [text](path#anchor), where the target is neither a URL nor a heading of the same page
+_RELATIVE_LINK = re.compile(r"\[(?P<text>[^\[\]]*)\]\((?![a-z]+:|#)(?P<path>[^)#\s]+)(?P<anchor>#[^)\s]*)?\)")
 
 
-def with_links(page: Path, address: t.Callable[[PurePosixPath], str]) -> str:
-    """The text of a page, its links to files replaced by what ``address`` returns for their paths from the root."""
+def with_links(page: Path, url_for: t.Callable[[PurePosixPath], str | None]) -> str:
+    """Return the text of a page, with each relative link replaced by the result of ``url_for``.
+
+    ``url_for`` receives the path of the target from the root of the repository. If it returns ``None``, the link
+    becomes plain text that names this path.
+    """
 
     def replace(link: t.Match[str]) -> str:
-        target = (page.parent / link[2]).resolve().relative_to(ROOT)
-        return link[1] + address(PurePosixPath(target))
+        target = PurePosixPath((page.parent / link["path"]).resolve().relative_to(ROOT))
+        url = url_for(target)
+        if url is None:
+            return f"{link['text']} (`{target}`)"
+        return f"[{link['text']}]({url}{link['anchor'] or ''})"
 
-    return _LINK.sub(replace, page.read_text())
+    return _RELATIVE_LINK.sub(replace, page.read_text())
 
 
-def in_repository(path: PurePosixPath) -> str:
-    """The address of a file or directory on the repository's page, and of a picture itself."""
+def repository_url(path: PurePosixPath, repository: str = REPOSITORY) -> str | None:
+    """Return the URL of a file or directory in the public repository, or ``None`` if there is no such repository."""
+    if not repository:
+        return None
     kind = "raw" if path.suffix == ".svg" else "tree" if (ROOT / path).is_dir() else "blob"
-    return f"{REPOSITORY}/{kind}/main/{path}"
+    return f"{repository}/{kind}/main/{path}"

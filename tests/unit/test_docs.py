@@ -233,33 +233,41 @@ def links(text: str) -> list[str]:
 @pytest.mark.skipif(not GALAXY, reason="needs a checkout")
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
 def test_links_are_valid(page: Path) -> None:
-    in_repository = re.compile(rf"{re.escape(GALAXY['repository'])}/(blob|tree)/main/")
     for link in links(page.read_text()):
         path, anchor = [*link.split("#"), ""][:2]
-        if in_repository.match(path):
-            target = ROOT / in_repository.sub("", path)
-        elif re.match(r"https?:", path):
-            assert not re.search("/main/(docs|examples|roles)/", path), f"{link}: run tests/tools/repository.py"
+        if re.match(r"https?:", path):
+            assert not re.match(r"https?://([^/]+\.)?example\.(com|net|org)\b", path), f"{link} is a placeholder"
+            assert not re.search("/main/(docs|examples|roles)/", path), f"{link}: use a relative link"
             continue
-        else:
-            target = page.parent / path if path else page
+        target = page.parent / path if path else page
         assert target.exists(), link
         assert not anchor or anchor in headings(target), link
 
 
 @pytest.mark.skipif(not GALAXY, reason="needs a checkout")
 def test_links_of_the_archive_lead_to_the_repository() -> None:
-    """Relative links lead nowhere on Ansible Galaxy, and full ones to another page than the reader's in a checkout."""
-    from ansible_collections.quorum.etcd.tests.tools.pages import in_repository, with_links
+    """Relative links do not work on Ansible Galaxy, so the archive for Galaxy needs absolute links."""
+    from ansible_collections.quorum.etcd.tests.tools.pages import repository_url, with_links
 
+    repository = "https://git.example.com/etcd"
     for page in (ROOT / "README.md", *ROOT.glob("roles/*/README.md")):
-        assert [link for link in links(page.read_text()) if link.startswith(GALAXY["repository"])] == []
-        archived = links(with_links(page, in_repository))
+        archived = links(with_links(page, lambda path: repository_url(path, repository)))
         assert [link for link in archived if not link.startswith("https://")] == []
-        assert any(link.startswith(f"{GALAXY['repository']}/blob/main/docs/") for link in archived)
+        assert any(link.startswith(f"{repository}/blob/main/docs/") for link in archived)
         assert not any(link.endswith(".svg") and "/raw/main/" not in link for link in archived)
-    for name in ("homepage", "issues", "documentation"):
-        assert GALAXY[name].startswith(GALAXY["repository"]), f"{name}: run tests/tools/repository.py"
+
+
+@pytest.mark.skipif(not GALAXY, reason="needs a checkout")
+def test_links_become_paths_without_a_repository() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.pages import repository_url, with_links
+
+    text = with_links(ROOT / "docs" / "dns.md", lambda path: repository_url(path, ""))
+    assert "the DNS example (`examples/dns/inventory.yml`)" in text
+
+
+@pytest.mark.skipif(not GALAXY, reason="needs a checkout")
+def test_the_readme_names_the_archive_of_this_version() -> None:
+    assert re.findall(r"quorum-etcd-(\S+)\.tar\.gz", (ROOT / "README.md").read_text()) == [GALAXY["version"]]
 
 
 @pytest.mark.long

@@ -30,7 +30,8 @@ SETTINGS = ROOT / "docs" / "docsite"
 CALLBACKS = "`its documentation <https://docs.ansible.com/ansible/latest/plugins/callback.html>`__"
 
 # antsibull-docs writes a button for the repository even if its URL in galaxy.yml is empty.
-_LINK_WITHOUT_URL = re.compile(r'(?m)^ *- title: .*\n *url: ""\n(?: *external: .*\n)?')
+_BUTTON_WITHOUT_URL = re.compile(r'(?m)^ *- title: .*\n *url: ""\n(?: *external: .*\n)?')
+_DIRECTIVE_WITHOUT_BUTTONS = re.compile(r"(?m)^\.\. ansible-links::\n(?!\s*- title:)")
 
 # The files of the repository that have a different name on the site.
 NAMES = {"README.md": "index.md", "docs/README.md": "guides.md", "CHANGELOG.md": "changelog.md"}
@@ -52,7 +53,8 @@ def write_sources() -> None:
     config = ("--config-file", str(SETTINGS / "antsibull-docs.cfg"))
     _call("antsibull-docs", *config, "collection", *options, "quorum.etcd")
     for page in (SOURCE / "reference").glob("*.rst"):
-        page.write_text(_LINK_WITHOUT_URL.sub("", page.read_text()))
+        text = _BUTTON_WITHOUT_URL.sub("", page.read_text())
+        page.write_text(_DIRECTIVE_WITHOUT_BUTTONS.sub("", text))
     for page in (SOURCE / "reference").glob("*_callback.rst"):
         page.write_text(page.read_text().replace(":ref:`callback_plugins`", CALLBACKS))
     for page in [*(ROOT / "docs").glob("*.md"), ROOT / "README.md", ROOT / "CHANGELOG.md"]:

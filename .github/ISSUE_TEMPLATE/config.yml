@@ -4,6 +4,3 @@ contact_links:
   - name: Question
     url: https://forum.ansible.com/c/help/6
     about: Ask in the Ansible Forum
-  - name: Vulnerability
-    url: https://example.com/quorum/etcd/security/advisories/new
-    about: Report it in private

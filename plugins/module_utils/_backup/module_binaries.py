@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The programs of etcd that modules run, with the connection of their options."""
+"""Find the etcd binaries that a module runs, and configure them with the module's connection options."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .snapshot.binaries import Programs, programs_of
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
-    """The variables with which etcdctl connects the same way."""
+    """Return the ``ETCDCTL_*`` environment variables for an endpoint and a connection, omitting empty values."""
     variables = {
         "ETCDCTL_ENDPOINTS": endpoint,
         "ETCDCTL_CACERT": connection.ca_path,
@@ -31,9 +31,11 @@ def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
 
 
 def programs_for(params: t.Mapping[str, t.Any]) -> Programs:
-    """The programs that the options of a module name.
+    """Return the etcd binaries and their connection for a module's options.
 
-    :raises InvalidInput: there are none.
+    The binaries come from the option ``programs``, or else from the instance in ``config_dir``, or else from ``PATH``.
+
+    :raises InvalidInput: neither option is set, and etcdctl is not in ``PATH``.
     """
     connection = connection_of(params)
     if params["config_dir"]:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make a snapshot of any moment, from an earlier snapshot and the archived log.
+"""Create a snapshot of any point in time from an earlier snapshot and the WAL archive.
 
-etcd itself reads the log: it gets a data directory with the earlier database, and a log whose last record marks all
-entries up to that moment as committed. What comes after it is dropped by ``--force-new-cluster``.
+etcd itself replays the WAL, see ``wal_archive.replay``. It is given a data directory with the earlier database, and a
+WAL whose last record marks all entries up to the point in time as committed. Later entries are dropped.
 """
 
 from __future__ import annotations
@@ -45,16 +45,17 @@ from .wal_archive.replay import replayed
 from .wal_archive.stored import kept_of
 from .wal_archive.timeline import is_of_other_timeline
 
-_RELEASES = "/opt/etcd"  # where the role installs those that belong to no instance
+_RELEASES = "/opt/etcd"  # where the role installs the releases that belong to no instance
 _ENDS_EARLIER = "it ends before the snapshot"
-_OTHER_BASES = 3  # snapshots that are fetched at most if the newest one does not fit a WAL archive
+_OTHER_BASES = 3  # how many other snapshots are fetched if the newest snapshot does not fit a WAL archive
 
 
 @dataclasses.dataclass(frozen=True)
 class Replay:
-    """A snapshot, and the pieces of a log to read on top of it, up to an index.
+    """The plan for a replay: a base snapshot, and the pieces to replay on it up to the raft index ``index``.
 
-    The piece ``raft`` has the raft snapshot from which etcd reads the log. ``time`` is in seconds since the epoch.
+    The piece ``raft`` has the raft snapshot from which etcd reads the WAL. ``time`` is the resulting point in time, in
+    seconds since the epoch.
     """
 
     base: Snapshot
@@ -73,15 +74,16 @@ def snapshot_of_moment(
     members: t.Callable[[], Cluster] | None = None,
     ids: t.Collection[str] = (),
 ) -> Snapshot:
-    """Write a snapshot of a moment to ``file``. It is an ordinary one.
+    """Write an ordinary snapshot of a point in time to ``file``, and return its description.
 
-    It is proven if the ``members`` still have the history of that revision to compare it with.
+    The snapshot is verified if the running members still have the history of its revision for a comparison.
 
-    :param backups: a directory with snapshots and the archived log.
-    :param moment: seconds since the epoch; by default the latest one.
-    :param ids: IDs that the cluster has had; needed if others in the directory have its name.
-    :raises SnapshotError: the moment cannot be restored, or a file is damaged.
-    :raises Refused: it needs another release of etcd, see ``able_to_read``.
+    :param backups: a backup directory with snapshots and the WAL archive.
+    :param moment: the point in time in seconds since the epoch; by default the latest state.
+    :param members: a function that observes the running cluster, for the verification.
+    :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
+    :raises SnapshotError: the point in time cannot be restored, or a file is damaged.
+    :raises Refused: the backup needs another release of etcd, see ``able_to_read``.
     """
     return _write_snapshot(programs, replay_of(backups, cluster, moment, ids), cluster, file, members)
 
@@ -89,7 +91,7 @@ def snapshot_of_moment(
 def _write_snapshot(
     programs: Programs, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
 ) -> Snapshot:
-    """Replay the WAL, and write the result to ``file``. See ``snapshot_of_moment``."""
+    """Replay the WAL, write the result to ``file``, and return its description. See ``snapshot_of_moment``."""
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replayed(
@@ -106,7 +108,7 @@ def _write_snapshot(
         replay.base,
         path=file,
         cluster=replay.base.cluster or cluster,
-        cluster_id="",  # etcd has added entries of its own, so the archived log does not continue it
+        cluster_id="",  # etcd has added entries of its own, so the WAL archive cannot be replayed on this snapshot
         former_ids=replay.base.ids,
         revision=content.revision,
         time=replay.time,
@@ -118,9 +120,12 @@ def _write_snapshot(
 
 
 def able_to_read(programs: Programs, version: str) -> Programs:
-    """Programs that can read a snapshot. After a downgrade, those are of the former release.
+    """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
-    :raises Refused: that is not on this host. ``needs`` is what to install.
+    These are ``programs`` unless their minor version is older, as after a downgrade. In that case, return the binaries
+    of ``version`` on this host.
+
+    :raises Refused: that release is not on this host. The detail ``needs`` says what to install.
     """
     own, needed = Version.parse_or_none(programs.version), Version.parse_or_none(version)
     if own is None or needed is None or "/" in version or own[:2] >= needed[:2]:
@@ -140,7 +145,7 @@ def able_to_read(programs: Programs, version: str) -> Programs:
 
 
 def _beside(programs: Programs, version: str) -> str:
-    """Where another version is: an image of the same repository, or a directory beside that of the release."""
+    """Return where to expect another etcd version: an image of the same repository, or a sibling release directory."""
     image = ImageName.parse(programs.image) if programs.image else None
     if image is not None and image.version:
         return f"{image.repository}:{image.tag.replace(image.version, version)}"
@@ -150,9 +155,9 @@ def _beside(programs: Programs, version: str) -> str:
 
 
 def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
-    """What to restore a moment from, by default the latest one. See ``snapshot_of_moment``.
+    """Choose the base snapshot and the pieces for a point in time. See ``snapshot_of_moment`` for the parameters.
 
-    :raises SnapshotError: the moment cannot be restored.
+    :raises SnapshotError: the point in time cannot be restored.
     """
     all_chains, taken = kept_of(backups, cluster, ids)
     replay = choose_whole(all_chains, taken, moment)
@@ -166,11 +171,12 @@ def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collectio
 def stored_moment(
     programs: Programs, repository: OwnBackups, cluster: str, file: str, moment: float | None = None
 ) -> Snapshot:
-    """Write a snapshot of a moment to ``file``, by default the latest one, from what a restic repository has.
+    """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
-    If no log can be read, the latest one is the newest snapshot, and its ``problem`` is why.
+    Without ``moment``, the latest state is restored. If no WAL archive can be replayed for the latest state, the result
+    is the newest snapshot, and its ``problem`` says why.
 
-    :raises SnapshotError: the repository does not have that moment.
+    :raises SnapshotError: the repository cannot restore that point in time.
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
@@ -206,14 +212,16 @@ def stored_moment(
 def _stored_replay(
     repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
 ) -> Replay | None:
-    """Choose how to replay a stored WAL archive. If ``snapshot`` is of another timeline, fetch an earlier snapshot.
+    """Choose how to replay a stored WAL archive, or return ``None`` if it cannot be replayed.
 
-    :raises SnapshotError: restic failed, a piece is damaged, or nothing read the WAL at that moment.
+    If ``snapshot`` belongs to another timeline, fetch an earlier snapshot into ``directory`` as the base.
+
+    :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
     """
     replay = choose_whole(chains, [snapshot], moment)
     state = read_state(snapshot)
     present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _has_moment(chain, moment)]
-    # A moment can be in a timeline that has not reached the snapshot's index. The latest state cannot.
+    # A point in time can be in a timeline that has not reached the snapshot's index. The latest state cannot.
     is_foreign = any(is_of_other_timeline(chain, state, snapshot.time) for chain in present)
     if replay is not None or not present or (moment is None and not is_foreign):
         return replay
@@ -239,13 +247,16 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
 
 
 def _has_moment(chain: Chain, moment: float | None) -> bool:
+    """Return whether a chain covers the time ``moment``. Every chain covers ``None``, the latest state."""
     return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
 
 
 def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
-    """Why the content is not proven; empty if it is.
+    """Compare a hash with the running members.
 
-    :raises SnapshotError: the members had other data.
+    Return why it could not be verified, or an empty string if it matches.
+
+    :raises SnapshotError: the members had different data.
     """
     if members is None:
         return "not compared with the members"
@@ -257,7 +268,7 @@ def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
 
 
 def choose_whole(all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], moment: float | None) -> Replay | None:
-    """``choose`` without the snapshots that are damaged."""
+    """Call ``choose`` until it returns ``None`` or a replay whose base snapshot is not damaged."""
     while True:
         replay = choose(all_chains, taken, moment)
         if replay is None or not replay.base.path or is_whole(replay.base.path):
@@ -266,13 +277,14 @@ def choose_whole(all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], mom
 
 
 def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
-    """Choose the newest snapshot before a moment that has a WAL up to then. Return ``None`` if there is none.
+    """Plan a replay to the time ``moment`` on the newest snapshot that fits. Return ``None`` if no snapshot fits.
 
-    Chains and snapshots must be ordered as in ``Kept``. For the latest state, no timestamp counts.
+    Chains and snapshots must be ordered as in ``Kept``. If ``moment`` is ``None``, the latest state is chosen by that
+    order, and timestamps are ignored.
     """
     newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None
-    # The latest state of a restored cluster is not in the log from before that, even if only that can be read.
+    # The WAL from before a restore never has the cluster's latest state, even if no other WAL can be read.
     present = newest_first[0].cluster_id if newest_first and moment is None else ""
     for chain in reversed(all_chains):
         if present not in ("", chain.cluster_id) or not _has_moment(chain, moment):
@@ -292,12 +304,15 @@ def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: f
             oldest = Replay(base, raft, pieces, last, until)
             if base_index <= index:
                 return oldest
-            # It was saved a little later than it says, and only counts if there is no older one.
+            # This snapshot was saved slightly later than its timestamp. Use it only if no older snapshot fits.
     return oldest
 
 
 def _up_to(pieces: t.Sequence[Piece], moment: float, index: int) -> tuple[Piece, ...]:
-    """The pieces with all entries up to an index as they were committed; none if it is not archived yet."""
+    """Return the leading pieces that reach both the time ``moment`` and the raft index ``index``.
+
+    If the pieces end before that time, return all of them. The result is empty if the index is not archived yet.
+    """
     for number_of_pieces, piece in enumerate(pieces, 1):
         if piece.until >= moment and piece.last >= index:
             return tuple(pieces[:number_of_pieces])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Try the restic repository of a schedule before the schedule is written.
+"""Test the restic repository of a backup schedule before the schedule is written.
 
 This is separate from ``schedule``, so that the modules of every run do not have to carry the code for restic.
 """
@@ -22,9 +22,9 @@ from .snapshot.repository import foresee
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
-    """Return why backups cannot be stored with the variables in new ``files``.
+    """Return why backups cannot be stored in the repository with the environment variables in the desired ``files``.
 
-    Return an empty string if the variables are not new, or if no problem is known.
+    Return an empty string if the variables have not changed, or if no problem is known.
 
     :raises Unresponsive: the file system of the backup directory does not answer.
     """

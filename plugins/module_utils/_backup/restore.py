@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Restore a member's data from a snapshot, and make a snapshot from the data of a cluster without quorum.
+"""Restore a member's data from a snapshot, and create a snapshot from the data of a cluster without quorum.
 
-New data is prepared beside the present one, so that writes stop only for as long as it takes to restart the members.
-Nothing is deleted: the former data is moved aside.
+The new data is prepared in a staging directory next to the current data, so that writes stop only for as long as it
+takes to restart the members. Nothing is deleted: the previous data is moved aside.
 """
 
 from __future__ import annotations
@@ -47,18 +47,20 @@ from .wal_archive.pieces import stamp_of
 from .wal_archive.replay import applied
 
 KEY = b"/quorum.etcd/restored"
-_LOGS = 160 << 20  # bytes that etcd reserves for the log of a new member
+_LOGS = 160 << 20  # what etcd preallocates for the WAL of a new member
 _BLOCK = 1 << 20
-_COMPARED = 256 << 20  # bytes
-_SETTLE = 0.3  # seconds without a change after which a database counts as unchanged
+_COMPARED = 256 << 20  # the hashes of larger databases are not compared after a restore
+_SETTLE = 0.3  # a database that was not modified for this long counts as idle
 _LIMIT = 300.0
 _PAUSE = 0.05
 
 
 @dataclasses.dataclass(frozen=True)
 class NewMember:
-    """A member of the restored cluster. ``bump`` is by how much all revisions grow, so that clients which know the
-    former ones notice.
+    """A member of the restored cluster.
+
+    ``bump`` is added to the revision, so that clients which remember earlier revisions notice the restore.
+    ``former_ids`` and ``former_end`` go into the restore note, see ``Restored``.
     """
 
     name: str
@@ -83,7 +85,9 @@ class NewMember:
 
 
 def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Programs:
-    """The programs of a release, a directory or an image.
+    """Return the etcd binaries of a release, which is either an absolute directory or a container image.
+
+    The binaries of an image are copied into ``config_dir``.
 
     :raises SnapshotError: no container engine has the image.
     """
@@ -96,11 +100,13 @@ def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: I
 def prepare(
     programs: Programs, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
 ) -> Hash | None:
-    """Create the member's new data beside the present one. With ``rehearse``, also start etcd with the snapshot, and
-    return what it holds.
+    """Restore a snapshot into the staging directories of a member's data and WAL. The current data is not changed.
+
+    With ``rehearse``, first start etcd with the snapshot as a test, and return the hash of its content. Otherwise
+    return ``None``.
 
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
-    :raises Refused: there is no space.
+    :raises Refused: there is not enough disk space.
     """
     prepared = datadir.beside(data_dir)
     discard(data_dir, wal_dir)
@@ -133,14 +139,20 @@ def _move_wal(source: str, target: str) -> None:
 
 
 def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
-    """:raises Refused: there is no space to restore a snapshot of this size."""
+    """Check that the disk of ``data_dir`` has room for ``copies`` restores of a snapshot of ``size`` bytes.
+
+    :raises Refused: there is not enough disk space.
+    """
     directory = os.path.dirname(datadir.beside(data_dir))
     os.makedirs(directory, exist_ok=True)
     verify_free(directory, copies * (size + _LOGS), "restoring beside the present data")
 
 
 def verify_quota(space: Space) -> None:
-    """:raises Refused: the restored cluster would accept no writes."""
+    """Check that a snapshot's size leaves room below the database quota.
+
+    :raises Refused: the restored cluster would accept no writes.
+    """
     if not space.has_room:
         raise Refused(
             f"The snapshot has {size_text(space.size)}, and with quota-backend-bytes of {space.limit} "
@@ -150,15 +162,17 @@ def verify_quota(space: Space) -> None:
 
 
 def kept_snapshot(data_dir: str) -> str:
-    """Where a host keeps the snapshot that it has made for a restore, until its new data is prepared."""
+    """Return the path at which a host keeps the snapshot that it created for a restore, until its data is staged."""
     return f"{datadir.beside(data_dir)}.db"
 
 
 @contextlib.contextmanager
 def workplace(data_dir: str) -> t.Iterator[str]:
-    """A directory on the disk of the data. If this process is killed, the next restore removes what is left there.
+    """Provide a private temporary directory on the disk of ``data_dir``, and remove it afterwards.
 
-    The service user may own the parent directory, so the path that is yielded does not lead through that parent.
+    It uses the path of the staging directory, so staged data is discarded first. If this process is killed, the next
+    restore removes the directory. The service user may own the parent directory, so the path that is yielded does not
+    lead through that parent.
     """
     discard(data_dir, "")
     path = datadir.beside(data_dir)
@@ -173,7 +187,7 @@ def workplace(data_dir: str) -> t.Iterator[str]:
 
 
 def discard(data_dir: str, wal_dir: str) -> None:
-    """Remove prepared data that is not in place."""
+    """Remove the staging directories of the data directory and the WAL directory, ignoring errors."""
     for path in filter(None, (data_dir, wal_dir)):
         parent, name = os.path.split(datadir.beside(path))
         with contextlib.suppress(OSError), open_directory(parent) as directory:
@@ -181,9 +195,10 @@ def discard(data_dir: str, wal_dir: str) -> None:
 
 
 def _waiting(config_dir: str, data_dir: str) -> tuple[str, str]:
-    """The cluster's name in its backups, and where the snapshot of the new data waits.
+    """Return the cluster name of the scheduled backups, and the directory for the pending snapshot of restored data.
 
-    Both are empty without a schedule, or if another user can change the backup directory. The restore goes on.
+    Both strings are empty if there is no schedule, or if another user can change the backup directory. The restore then
+    continues without that snapshot.
     """
     config = config_in(config_dir)
     if not config or not is_safe(config["directory"]):
@@ -192,9 +207,10 @@ def _waiting(config_dir: str, data_dir: str) -> tuple[str, str]:
 
 
 def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
-    """Make a snapshot of prepared data if backups are scheduled, so that any moment after the restore can be restored.
+    """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
-    It counts once the data is in place. Without space for it, the member takes one of its own later.
+    ``place_beginning`` publishes the snapshot once the data is in place. No snapshot is created if backups are not
+    scheduled. If there is not enough space, the member takes its own base snapshot later.
     """
     cluster, waiting = _waiting(config_dir, data_dir)
     prepared = datadir.beside(data_dir)
@@ -235,7 +251,7 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
 
 
 def place_beginning(config_dir: str, data_dir: str) -> None:
-    """Put the snapshot of restored data beside the others, its description first."""
+    """Move the pending snapshot from ``keep_beginning`` into the backup directory, its description file first."""
     waiting = _waiting(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
@@ -243,14 +259,16 @@ def place_beginning(config_dir: str, data_dir: str) -> None:
 
 
 def place(data_dir: str, wal_dir: str, now: float) -> list[str]:
-    """Put the prepared data in place of the present one, which is moved aside. The server must be stopped.
+    """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
 
-    :raises DataError: nothing was prepared, or a directory cannot be moved.
+    The server must be stopped.
+
+    :raises DataError: no data was staged, or a directory cannot be moved.
     """
     if not os.path.isdir(datadir.beside(data_dir)):
         raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
     done = []
-    for path in filter(None, (wal_dir, data_dir)):  # the data last: with it, the member is restored
+    for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
         if not os.path.isdir(datadir.beside(path)):
             continue
         aside = datadir.move_aside(path, now=now)
@@ -260,13 +278,13 @@ def place(data_dir: str, wal_dir: str, now: float) -> list[str]:
 
 
 def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str) -> None:
-    """Make a snapshot from the data of a member whose cluster has lost its quorum. The data itself is not changed.
+    """Write a snapshot to ``file`` from a copy of the data of a member whose cluster has lost its quorum.
 
-    The member does not know which of its last log entries were committed. On the copy, all of them are: no
-    write that this disk has is lost, and one that was not acknowledged may be found, as after any lost connection.
+    The member does not know which of its last WAL entries were committed, so all entries of the copy are treated as
+    committed. No write on this disk is lost. An unacknowledged write may appear, as after any lost connection.
 
-    :raises DataError: the data is incomplete, or still changes.
-    :raises SnapshotError: etcd does not start with it.
+    :raises DataError: the data is incomplete, or is still changing.
+    :raises SnapshotError: etcd does not start with the data.
     """
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         copy = os.path.join(temporary, "data")
@@ -278,7 +296,10 @@ def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str)
 
 
 def pack(data_dir: str, file: str) -> None:
-    """Make a snapshot from the database of a member that has stopped. It is moved, as there may be no space for two."""
+    """Turn the database of a stopped server into the snapshot ``file`` by appending its SHA-256 checksum.
+
+    The database is moved, not copied, because there may be no space for two copies.
+    """
     digest = hashlib.sha256()
     database = os.path.join(data_dir, "member", "snap", "db")
     with open(database, "r+b") as stream:
@@ -290,7 +311,12 @@ def pack(data_dir: str, file: str) -> None:
 
 
 def _copy(data_dir: str, log_dir: str, copy: str) -> None:
-    """Copy a member's data. A server without quorum may run: it only writes while it applies its last entries."""
+    """Copy a member's database, raft snapshots and WAL to the directory ``copy``, retrying until the database is idle.
+
+    A server without quorum may keep running, because it only writes while it applies its last entries.
+
+    :raises DataError: the database keeps changing, or the data cannot be copied.
+    """
     database = os.path.join(data_dir, "member", "snap", "db")
     waiting = Waiting("the end of all writes", time.monotonic(), _LIMIT)
     try:
@@ -311,10 +337,11 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
 
 
 def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:
-    """End alarms of members that no longer exist, write and read a key, and compare the hashes of all members.
+    """Check a restored cluster, and return the actions.
 
-    All have restored the same file, whose checksum was verified. A large one is not compared: members would do nothing
-    else for up to minutes.
+    Disarm the alarms of members that no longer exist, write and read a test key, and compare the hashes of all members
+    for at most ``limit`` seconds. A large database is not compared, because hashing would block the members for up to
+    minutes. All members have restored the same file, whose checksum was verified.
 
     :raises ClientError: the cluster does not accept writes.
     :raises DataError: the members have different data.
@@ -340,7 +367,11 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
 
 
 def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, limit: float) -> dict[str, tuple[int, int]]:
-    """The hash of each member. A member accepts no writes meanwhile, so a large database is not compared."""
+    """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time.
+
+    A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member is
+    slow, or after ``limit`` seconds.
+    """
     hashes: dict[str, tuple[int, int]] = {}
     waiting = Waiting("the hashes of the members", clock.monotonic(), limit)
     for client in clients:
@@ -358,9 +389,9 @@ def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, limit: flo
 
 
 def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
-    """Copy files to a directory of the connecting user, from which Ansible fetches them. Returns their names.
+    """Copy files to a directory of the connecting user, from which Ansible fetches them. Return the file names.
 
-    :raises DataError: there is no space.
+    :raises DataError: there is not enough disk space.
     """
     owner = os.stat(directory)
     names = []

@@ -2,14 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The timer that takes snapshots of an instance's cluster, and the service that archives its log.
+"""Install and remove the systemd timer that takes snapshots, and the service that archives the WAL.
 
-CONFIG/backup.pyz   a link to the host tool, which both units run
-CONFIG/backup.sum   the checksum of the host tool with which the units were last started
-CONFIG/backup.json  its configuration
-CONFIG/backup.env   secrets for etcdctl and restic, 0600
-CONFIG/python       a link to the interpreter that ran the module, by a name that lasts
-SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-log.service
+An instance has these files::
+
+    CONFIG/backup.pyz   a link to the host tool, which both units run
+    CONFIG/backup.sum   the checksum of the host tool with which the units were last started
+    CONFIG/backup.json  the configuration of the backups
+    CONFIG/backup.env   secrets for etcdctl and restic, 0600
+    CONFIG/python       a link to a stable path of the interpreter that ran the module
+    SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-log.service
 """
 
 from __future__ import annotations
@@ -33,7 +35,7 @@ from .snapshot.files import Snapshot
 from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 
 CONFIG = "backup.json"
-# The files that the program had in released versions.
+# The Python files that earlier releases installed instead of the host tool.
 _FORMER = (
     *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
     *("backup_repository", "backup_metrics", "log_record", "log_times", "log_errors", "log_database", "log_pieces"),
@@ -46,12 +48,15 @@ _MANAGED = "# Managed by quorum.etcd"  # the first line of units
 
 
 def shown(files: t.Mapping[str, str]) -> str:
-    """What a diff has of the files: no secrets and no programs."""
+    """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out."""
     return "".join(files.get(name, "") for name in _SHOWN)
 
 
 def _noted_in(config: str) -> dict[str, str]:
-    """What notes and metrics depend on, from the text of a configuration."""
+    """Extract the settings that determine the repository note and the metrics files from the text of ``backup.json``.
+
+    Missing settings are empty strings, as are all settings if the text is not valid JSON.
+    """
     with contextlib.suppress(ValueError):
         values = json.loads(config)
         return {name: values.get(name, "") for name in _NOTED}
@@ -59,9 +64,9 @@ def _noted_in(config: str) -> dict[str, str]:
 
 
 def report(snapshot: Snapshot, config_dir: str) -> None:
-    """Write the metrics of a snapshot that the timer has not taken, if the instance has a timer for this cluster.
+    """Write the metrics for an unscheduled snapshot, if the instance has a backup timer for the snapshot's cluster.
 
-    :raises OSError: they cannot be written.
+    :raises OSError: the metrics cannot be written.
     """
     config = config_in(config_dir)
     if config.get("cluster") == snapshot.cluster:
@@ -69,9 +74,9 @@ def report(snapshot: Snapshot, config_dir: str) -> None:
 
 
 def report_certificates(config_dir: str) -> None:
-    """Write the metrics of certificates that were renewed, if the instance has a timer.
+    """Update the certificate metrics after a renewal, if the instance has a backup timer.
 
-    :raises OSError: they cannot be written.
+    :raises OSError: the metrics cannot be written.
     """
     config = config_in(config_dir)
     if config:
@@ -93,17 +98,17 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
 
 
 def _is_own(unit_path: str) -> bool:
-    """Whether the collection has written this unit. So had all released versions."""
+    """Return whether this collection, in any release, wrote the unit file."""
     return read_text(unit_path).startswith(_MANAGED)
 
 
 def config_in(config_dir: str) -> dict[str, t.Any]:
-    """The configuration of an instance's timer; empty if it has none."""
+    """Read an instance's ``backup.json``. Return an empty dictionary if the instance has no backup schedule."""
     return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, CONFIG)) or "{}"))
 
 
 class Schedule:
-    """The timer of one instance. ``tool`` is needed to compare or write it, and ``root`` is for tests."""
+    """The backup schedule of one instance. ``tool`` is needed to compare or write it, and ``root`` is for tests."""
 
     def __init__(
         self, service: str, config_dir: str, run: RunCommand, *, tool: HostTool | None = None, root: str = "/"
@@ -132,20 +137,21 @@ class Schedule:
 
     @property
     def exists(self) -> bool:
-        """Whether there is a timer of the collection. Another tool may have one of the same name."""
+        """Whether this collection has installed the timer. Another tool may have a timer with the same name."""
         return _is_own(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
     def text(self) -> str:
-        """The present configuration, see ``shown``."""
+        """Return the installed timer unit and configuration for a diff, see ``shown``."""
         return shown({name: read_text(self._paths[name]) for name in _SHOWN})
 
     def foreign_units(self) -> list[str]:
-        """Units of another tool that have the names of the collection's."""
+        """Return the paths of unit files that have the schedule's names, but that another tool has written."""
         return [path for path in self._unit_paths if read_text(path) and not _is_own(path)]
 
     def digest(self) -> str:
-        """A digest of all files but the program, to be compared with the desired one; empty while the timer cannot run,
-        or runs a program of another version.
+        """Return a SHA-256 digest of the installed units and configuration, for comparison with the desired state.
+
+        The result is empty if the units are not running properly, or if they run another version of the host tool.
         """
         if not self._runs or self._is_outdated():
             return ""
@@ -153,6 +159,7 @@ class Schedule:
         return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
 
     def _is_outdated(self) -> bool:
+        """Return whether the units run the scripts of an earlier release, or a host tool other than the desired one."""
         with contextlib.suppress(PermissionError):
             return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
         return False
@@ -165,6 +172,7 @@ class Schedule:
         return read_text(self._started_checksum) == self._installed_checksum()
 
     def _installed_checksum(self) -> str:
+        """Return the content for ``backup.sum``: the installed host tool's checksum, or ``""`` without a tool."""
         installed = self._tool.read_installed()
         return f"{installed.checksum}\n" if installed is not None else ""
 
@@ -181,34 +189,37 @@ class Schedule:
 
     @property
     def _runs(self) -> bool:
-        """Whether timer and service are enabled and active, and their interpreter exists and will."""
+        """Whether the timer and the WAL service, if any, are enabled and active, and have a stable interpreter."""
         logs = os.path.exists(self._paths["log_service"])
         enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
         if not enabled or not self._has_python:
             return False
         units = [f"{self._unit}.timer", *([self._log_unit] if logs else [])]
         states = self._run(["systemctl", "is-active", *units])[1].split()
-        return set(states) <= {"active", "activating"}  # the archive is restarted if it fails
+        return set(states) <= {"active", "activating"}  # systemd restarts the archiver if it fails
 
     @property
     def _has_python(self) -> bool:
+        """Whether ``CONFIG/python`` links to an interpreter that exists and has a stable path."""
         python = os.readlink(self._python) if os.path.islink(self._python) else ""
         return is_stable_interpreter(python)
 
     def has_secrets(self, files: t.Mapping[str, str]) -> bool:
-        """Return whether the timer already has the secrets in these files."""
+        """Return whether the installed ``backup.env`` already has the content that it has in ``files``."""
         return read_text(self._paths[_SECRET]) == files[_SECRET]
 
     def has_failed(self) -> bool:
-        """Whether its last run has failed."""
+        """Return whether the last scheduled snapshot has failed, according to systemd."""
         return self._run(["systemctl", "is-failed", f"{self._unit}.service"])[0] == 0
 
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
-        """Write what differs, and start the timer. Returns the actions.
+        """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
 
-        :raises Refused: another tool has units of the same names, or a directory belongs to a user other than root and
-            ``service_user``.
-        :raises ServiceError: systemd refused.
+        :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer`` and
+            ``log_service``. A file whose kind is missing is removed.
+        :raises Refused: another tool has units with the same names, or a directory belongs to a user other than root
+            and ``service_user``.
+        :raises ServiceError: a ``systemctl`` command failed.
         """
         foreign = self.foreign_units()
         if foreign:
@@ -223,7 +234,7 @@ class Schedule:
             return actions
         if not check_mode:
             self._install_tool(service_user)
-            # The timer is enabled last, so that the next run completes an interrupted one.
+            # The timer is enabled last, so that the next run completes an interrupted run.
             remove_file(self._enabled)
             if not self._has_python:
                 remove_file(self._python)
@@ -240,7 +251,7 @@ class Schedule:
             if "log_service" in files:
                 self._restart(self._log_unit)
                 self._systemctl("enable", self._log_unit)
-            for path in self._former:  # until then, the former units run them
+            for path in self._former:  # only now, because the previous units ran these files
                 remove_file(path)
             if self._tool.is_requested:
                 write_whole(self._started_checksum, self._installed_checksum(), 0o644)
@@ -249,7 +260,7 @@ class Schedule:
         return [*actions, f"schedule {self._unit}"]
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
-        """Stop the timer and remove its files and metrics. Snapshots are kept. Returns the actions."""
+        """Stop the units, and remove their files and metrics. Return the actions. The backups are kept."""
         units = [path for path in self._unit_paths if _is_own(path)]
         own = [self._python, self._tool_link, self._started_checksum, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
@@ -267,7 +278,7 @@ class Schedule:
         return [f"remove the schedule {self._unit}"]
 
     def flush_log(self) -> None:
-        """Archive the log up to now, which the service does when it ends."""
+        """Archive the WAL up to now by restarting the running archiver, which writes its buffer when it stops."""
         if not os.path.exists(self._paths["log_service"]):
             return
         if not blocking_units(self._log_unit, self._run):
@@ -282,14 +293,19 @@ class Schedule:
         self._systemctl("restart", *(["--no-block"] if blocking_units(unit, self._run) else []), unit)
 
     def _stop_log(self) -> None:
+        """Stop and disable the WAL archiver, and remove its metrics."""
         self._systemctl("disable", "--now", self._log_unit)
         self._remove_metrics("log_archive")
 
     def _remove_metrics(self, *subjects: str) -> None:
-        """Otherwise an alert would fire forever."""
+        """Remove the metrics files for these subjects. Stale metrics would make an alert fire forever."""
         remove_metrics(_noted_in(read_text(self._paths["config"])), *subjects)
 
     def _systemctl(self, *words: str) -> None:
+        """Run ``systemctl`` with these arguments.
+
+        :raises ServiceError: the command failed.
+        """
         code, out, problem = self._run(["systemctl", *words])
         if code:
             raise ServiceError(

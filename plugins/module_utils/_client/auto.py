@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Transport that uses the gateway, and gRPC only if the gateway cannot serve this client.
+"""Provide a transport that uses the HTTP gateway, and switches to gRPC only if the gateway cannot serve the client.
 
-Importing the gRPC libraries takes longer than all requests of a module together.
+The gateway is preferred because importing the gRPC libraries takes longer than all requests of a module together.
 """
 
 from __future__ import annotations
@@ -18,17 +18,23 @@ from .transport import Connection, LibraryMissing, Transport, common_name
 
 
 def grpc_transport(endpoint: str, connection: Connection) -> Transport:
-    """:raises LibraryMissing: this Python cannot import the gRPC libraries."""
-    from .grpc import GrpcTransport  # few modules need what hosts would otherwise compile for each of them
+    """Import the gRPC transport, and create it for an endpoint.
+
+    :raises LibraryMissing: this Python cannot import the gRPC libraries.
+    """
+    from .grpc import GrpcTransport  # imported late: few modules need it, and hosts compile it at each import
 
     return GrpcTransport(endpoint, connection)
 
 
 class AutoTransport:
-    """See ``transport.Transport``. The call that switches to gRPC may take up to twice its timeout."""
+    """A ``transport.Transport`` that starts with the gateway and falls back to gRPC.
+
+    The call that switches to gRPC may take up to twice its timeout.
+    """
 
     def __init__(self, endpoint: str, connection: Connection) -> None:
-        """Does not connect yet.
+        """Create the transport without connecting.
 
         :raises InvalidInput: the URL or a certificate file is not valid.
         """
@@ -38,6 +44,7 @@ class AutoTransport:
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
+        """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call."""
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except ClientError as error:
@@ -61,7 +68,7 @@ class AutoTransport:
 
 
 def gateway_cannot(error: ClientError) -> bool:
-    """Whether the gateway failed, not etcd itself."""
+    """Return whether an error means that the HTTP gateway is disabled or unusable, rather than that etcd failed."""
     reason = str(error.details.get("reason", ""))
     if isinstance(error, NotFound):
         return reason == GATEWAY_OFF
@@ -69,10 +76,10 @@ def gateway_cannot(error: ClientError) -> bool:
 
 
 def check_certificate(endpoint: str, connection: Connection, *, transport: str) -> None:
-    """Make sure that a server will still take the client certificate once authentication is on.
+    """Check that a server will still accept the client certificate after authentication is enabled.
 
-    :raises Refused: it has a common name, and only the gateway can be used.
-    :raises InvalidInput: it cannot be read.
+    :raises Refused: the certificate has a common name, and only the gateway can be used.
+    :raises InvalidInput: the certificate cannot be read.
     """
     if connection.client_cert is None or transport == "grpc" or endpoint.startswith("http:"):
         return

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A client for one server, with etcd's API over any transport.
+"""Provide a client for the API of one etcd server, over any transport.
 
-Member IDs are hexadecimal here, and decimal strings in etcd's JSON.
+The client uses hexadecimal member IDs, whereas etcd's JSON has decimal strings.
 """
 
 from __future__ import annotations
@@ -34,7 +34,8 @@ _DB_SIZE = re.compile(r"^etcd_mvcc_db_total_size_in_bytes (\S+)$", re.MULTILINE)
 _QUOTA = re.compile(r"^etcd_server_quota_backend_bytes (\S+)$", re.MULTILINE)
 _COMPACTED = "has been compacted"
 
-# Keys in the first answer, bytes in the next ones, bytes of a key without its value there, and what can be read in all.
+# Paging for get_prefix: the number of keys in the first page, the target size of later pages, the estimated size of a
+# key without its value in a response, and the limits for the whole result.
 _PAGE = 100
 _PAGE_BYTES = 8 << 20
 _KEY_BYTES = 800
@@ -56,9 +57,10 @@ class KeyValue:
 
 
 class Write(t.NamedTuple):
-    """A value for a key, or ``None`` to delete it, if its revision is still ``mod_revision`` (0: if it does not exist).
+    """A conditional write of a key. The ``value`` ``None`` deletes the key.
 
-    The key is deleted when its ``lease`` ends.
+    The condition is that the key still has the revision ``mod_revision``, where 0 means that the key does not exist. If
+    ``lease`` is set, etcd deletes the key when that lease expires.
     """
 
     key: bytes
@@ -69,7 +71,7 @@ class Write(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class KeyPage:
-    """The first keys of a range, sorted, and how many keys it has in all at ``revision``."""
+    """The first keys of a range, sorted. ``count`` is the total number of keys in the range at ``revision``."""
 
     entries: tuple[KeyValue, ...]
     count: int
@@ -77,10 +79,11 @@ class KeyPage:
 
 
 class Client:
-    """A client for one server. Every method may raise a ``ClientError``; ``timeout`` is in seconds.
+    """A client for one server. Every method may raise a ``ClientError``, and each ``timeout`` is in seconds.
 
-    :param cluster_id: the expected cluster. If it is set and the server belongs to another one, calls that read or
-        change the cluster raise ``OtherCluster``; those that only return the server's own state still work.
+    :param cluster_id: the ID of the expected cluster. If it is set and the server belongs to another cluster, calls
+        that read or change the cluster raise ``OtherCluster``. Calls that only return the server's own state still
+        work.
     """
 
     def __init__(self, transport: Transport, cluster_id: str = "") -> None:
@@ -93,7 +96,10 @@ class Client:
         self._transport.close()
 
     def verify_cluster(self, cluster_id: str) -> None:
-        """:raises OtherCluster: ``cluster_id`` is not the ID of the expected cluster."""
+        """Check that ``cluster_id`` is the ID of the expected cluster, if the client expects a particular cluster.
+
+        :raises OtherCluster: the IDs differ.
+        """
         if self._cluster_id and cluster_id != self._cluster_id:
             raise OtherCluster(
                 f"{self.endpoint} belongs to cluster {cluster_id}, not to {self._cluster_id}.",
@@ -102,20 +108,24 @@ class Client:
             )
 
     def _read(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
+        """Make a read-only call, and return the response after checking that it comes from the expected cluster."""
         answer = self._transport.call(rpc, request, timeout=timeout)
         self.verify_cluster(_hex(answer.get("header", {}).get("cluster_id")))
         return answer
 
     def _change(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
-        """Check the cluster's ID just before, over the same connection: etcd's API has no condition for it."""
+        """Check that the server belongs to the expected cluster, then make a modifying call and return the response.
+
+        The check is a separate request over the same connection, because etcd's API has no condition on the cluster ID.
+        """
         if self._cluster_id:
             self.verify_cluster(self.status(timeout=timeout).cluster_id)
         return self._transport.call(rpc, request, timeout=timeout)
 
-    # --- a server ---
+    # --- the server ---
 
     def versions(self, *, timeout: float | None = None) -> Versions:
-        """The versions of the server and its cluster. Needs no credentials."""
+        """Return the server version and the cluster version, which is empty if undecided. Needs no credentials."""
         status, text = self._transport.get("/version", timeout=timeout)
         answer = json_object(text) or {}
         if status != _OK or "etcdserver" not in answer:
@@ -124,12 +134,13 @@ class Client:
         return Versions(server=str(answer["etcdserver"]), cluster="" if cluster == "not_decided" else cluster)
 
     def healthy(self, *, timeout: float = 1.5, strict: bool = False) -> tuple[bool, str]:
-        """Whether the server can serve a linearizable read, and if not, why.
+        """Return ``(True, "")`` if the server can serve a linearizable read, and otherwise ``(False, reason)``.
 
-        Needs no credentials. A full database does not count as unhealthy, nor does a CORRUPT alarm, unless ``strict``:
-        every member reports that alarm, whichever member has it (3.4 to 3.7). A learner may report to be healthy, too.
+        Needs no credentials. A NOSPACE alarm does not count as unhealthy. A CORRUPT alarm counts only with ``strict``,
+        because in etcd 3.4 to 3.7 every member reports that alarm, whichever member has it. A learner can be healthy
+        too.
 
-        :raises Unreachable: there was no answer.
+        :raises Unreachable: the server did not answer.
         """
         path = "/health?exclude=NOSPACE" + ("" if strict else "&exclude=CORRUPT")
         status, text = self._transport.get(path, timeout=timeout)
@@ -141,7 +152,7 @@ class Client:
         return False, str(answer.get("reason") or "no reason given")
 
     def status(self, *, timeout: float | None = None) -> Status:
-        """The server's status."""
+        """Return the server's status, as ``etcdctl endpoint status`` reports it."""
         answer = self._transport.call("Maintenance/Status", {}, timeout=timeout)
         header, downgrade = answer.get("header", {}), answer.get("downgradeInfo") or {}
         return Status(
@@ -162,7 +173,7 @@ class Client:
         )
 
     def server_id(self, *, timeout: float | None = None) -> str:
-        """The server's member ID from its metrics. Needs no credentials, and works for learners."""
+        """Return the server's member ID from its metrics. Needs no credentials, and works for learners."""
         match = _SERVER_ID.search(self.metrics(timeout=timeout))
         if match is None:
             raise not_etcd(self.endpoint, "/metrics")
@@ -182,7 +193,7 @@ class Client:
         return tuple(member.id for member in members if member.id not in reached)
 
     def metrics(self, *, timeout: float | None = None) -> str:
-        """The page with the server's metrics, for Prometheus. Needs no credentials."""
+        """Return the text of the server's Prometheus metrics page. Needs no credentials."""
         return self._transport.get("/metrics", timeout=timeout)[1]
 
     def move_leader(self, member_id: str, *, timeout: float | None = None) -> None:
@@ -193,9 +204,10 @@ class Client:
         self._change("Maintenance/MoveLeader", {"targetID": _decimal(member_id)}, timeout)
 
     def downgrade(self, action: str, target: str = "", *, timeout: float | None = None) -> None:
-        """``VALIDATE``, ``ENABLE`` or ``CANCEL`` a downgrade of the whole cluster (3.6 and newer).
+        """Validate, enable or cancel a downgrade of the whole cluster (etcd 3.6 and newer).
 
-        :param target: the minor version below the cluster's, such as ``3.6``.
+        :param action: ``VALIDATE``, ``ENABLE`` or ``CANCEL``.
+        :param target: the minor version below the cluster's version, such as ``3.6``.
         :raises Rejected: ``invalid downgrade target version``, or ``cluster has a downgrade job in progress``.
         """
         request = {"action": action, "version": target}
@@ -204,43 +216,47 @@ class Client:
     # --- the membership ---
 
     def members(self, *, linearizable: bool = True, timeout: float | None = None) -> tuple[Member, ...]:
-        """The member list, ``linearizable`` or the server's own copy.
+        """Return the member list from a linearizable read, or else from the server's local copy.
 
-        3.4 always returns its own copy, which is up to date just after a successful call of ``healthy``.
+        etcd 3.4 always returns the local copy, which is up to date just after a successful call of ``healthy``.
         """
         answer = self._read("Cluster/MemberList", {"linearizable": linearizable}, timeout)
         return tuple(_member(entry) for entry in answer.get("members", ()))
 
     def member_add(self, peer_urls: t.Sequence[str], *, learner: bool, timeout: float | None = None) -> Member:
-        """Add a member, which must then be started.
+        """Add a member to the member list, and return the new member. Its server must be started afterwards.
 
         :raises Rejected: another member has one of the URLs, too few members are started, or there are too many
             learners.
-        :raises Unavailable: ``unhealthy cluster``, also within 5 s after the server or a peer has restarted.
+        :raises Unavailable: ``unhealthy cluster``, which etcd also reports for 5 s after the server or a peer has
+            restarted.
         """
         request = {"peerURLs": list(peer_urls), "isLearner": learner}
         return _member(self._change("Cluster/MemberAdd", request, timeout).get("member", {}))
 
     def member_remove(self, member_id: str, *, timeout: float | None = None) -> None:
-        """:raises NotFound: there is no such member, or it has been removed."""
+        """Remove a member from the cluster.
+
+        :raises NotFound: there is no such member, or the member has already been removed.
+        """
         self._change("Cluster/MemberRemove", {"ID": _decimal(member_id)}, timeout)
 
     def member_update(self, member_id: str, peer_urls: t.Sequence[str], *, timeout: float | None = None) -> None:
-        """Replace a member's peer URLs. (Before 3.5.31 and 3.6.12 this made a learner a voter.)"""
+        """Replace a member's peer URLs. Before etcd 3.5.31 and 3.6.12, this also turned a learner into a voter."""
         request = {"ID": _decimal(member_id), "peerURLs": list(peer_urls)}
         self._change("Cluster/MemberUpdate", request, timeout)
 
     def member_promote(self, member_id: str, *, timeout: float | None = None) -> None:
-        """Promote a learner to a voter. Check its health first: etcd also promotes one that is down.
+        """Promote a learner to a voter. Check its health first, because etcd even promotes a learner that is down.
 
-        :raises Rejected: it is not in sync, or not a learner.
+        :raises Rejected: the member is not in sync with the leader, or is not a learner.
         """
         self._change("Cluster/MemberPromote", {"ID": _decimal(member_id)}, timeout)
 
     # --- alarms ---
 
     def alarms(self, *, timeout: float | None = None) -> tuple[Alarm, ...]:
-        """All alarms of the cluster. Needs a leader."""
+        """Return all alarms of the cluster. Needs a leader."""
         answer = self._read("Maintenance/Alarm", {"action": "GET"}, timeout)
         return tuple(
             Alarm(member_id=_hex(entry.get("memberID")), kind=str(entry.get("alarm", "NONE")))
@@ -256,9 +272,9 @@ class Client:
         self._change("Maintenance/Alarm", request, timeout)
 
     def compact(self, revision: int, *, timeout: float | None = None) -> None:
-        """Discard the history before a revision, and wait until this server has removed it from its database.
+        """Discard the history before a revision, and wait until this server has removed the history from its database.
 
-        A revision that is already compacted is no error.
+        It is not an error if the revision is already compacted.
         """
         try:
             self._change("KV/Compact", {"revision": str(revision), "physical": True}, timeout)
@@ -267,19 +283,20 @@ class Client:
                 raise
 
     def defragment(self, *, timeout: float) -> None:
-        """Rewrite the server's database without its free pages. It answers nothing else meanwhile.
+        """Rewrite the server's database without its free pages. The server answers no other request in the meantime.
 
-        Needs free disk space for another copy: without it, etcd fails at one of the next writes.
+        The server needs free disk space for a second copy of the database. Otherwise etcd fails at one of the next
+        writes.
         """
         self._change("Maintenance/Defragment", {}, timeout)
 
     def hash_kv(self, revision: int = 0, *, timeout: float | None = None) -> tuple[int, int]:
-        """The hash of all keys at a revision, and the revision of the last compaction."""
+        """Return the hash of all keys at a revision (0: the latest), and the revision of the last compaction."""
         answer = self._read("Maintenance/HashKV", {"revision": str(revision)}, timeout)
         return int(answer.get("hash", 0)), int(answer.get("compact_revision", 0))
 
     def space(self, *, timeout: float | None = None) -> Space:
-        """Size and quota of the server's database, from its metrics. Needs no credentials."""
+        """Return the size and quota of the server's database, from its metrics. Needs no credentials."""
         text = self.metrics(timeout=timeout)
         size, quota = _DB_SIZE.search(text), _QUOTA.search(text)
         if size is None or quota is None:
@@ -289,7 +306,7 @@ class Client:
     # --- keys ---
 
     def get(self, key: bytes, *, revision: int = 0, timeout: float | None = None) -> KeyValue | None:
-        """A key, at ``revision`` if set; ``None`` if it does not exist."""
+        """Return a key with its value, at ``revision`` if that is set, or ``None`` if the key does not exist."""
         entries = self.get_range(KeyRange(key), revision=revision, timeout=timeout).entries
         return entries[0] if entries else None
 
@@ -303,9 +320,9 @@ class Client:
         serializable: bool = False,
         timeout: float | None = None,
     ) -> KeyPage:
-        """The first ``limit`` keys of a range, or all, in one answer; at ``revision`` if set.
+        """Read the first ``limit`` keys of a range (0: all keys) in one request, at ``revision`` if that is set.
 
-        ``serializable`` reads this server's copy.
+        With ``serializable``, the server reads its local copy, which may be stale.
         """
         request = {
             **keys.request,
@@ -319,11 +336,12 @@ class Client:
         return KeyPage(entries, int(answer.get("count", 0)), revision or _revision(answer))
 
     def get_prefix(self, prefix: bytes, *, limit: int = 0) -> KeyPage:
-        """The keys that begin with ``prefix``, or the first ``limit`` of them; ``b""`` matches all keys.
+        """Return the keys that begin with ``prefix``, or the first ``limit`` of them. ``b""`` matches all keys.
 
-        Reads them at one revision, in answers of a bounded size.
+        The keys are read in pages of bounded size, all at the same revision. If a compaction removes that revision, the
+        read starts again.
 
-        :raises InvalidInput: there are more than ``MOST_KEYS``, or their values have more than ``MOST_BYTES``.
+        :raises InvalidInput: there are more than ``MOST_KEYS`` keys, or their values exceed ``MOST_BYTES``.
         """
         for _attempt in range(_ATTEMPTS - 1):
             try:
@@ -334,6 +352,7 @@ class Client:
         return self._get_prefix(prefix, limit)
 
     def _get_prefix(self, prefix: bytes, limit: int) -> KeyPage:
+        """Make one attempt of ``get_prefix``: read all pages at the revision of the first page."""
         keys = KeyRange.of_prefix(prefix)
         first = page = self.get_range(keys, limit=min(limit or _PAGE, _PAGE))
         number = min(limit or first.count, first.count)
@@ -349,13 +368,17 @@ class Client:
             entries += page.entries
 
     def put(self, key: bytes, value: bytes, *, timeout: float | None = None) -> int:
-        """Write a key and return the revision. After ``Unreachable`` or ``Unavailable``, it may have been written."""
+        """Write a key, and return the new revision.
+
+        If ``Unreachable`` or ``Unavailable`` is raised, the key may have been written nevertheless.
+        """
         request = {"key": _base64(key), "value": _base64(value)}
         return _revision(self._change("KV/Put", request, timeout))
 
     def write_if(self, writes: t.Sequence[Write], *, timeout: float | None = None) -> int | None:
-        """Write and delete several keys at once, if the conditions of all are met. Returns the new revision, else
-        ``None``.
+        """Apply all writes in one transaction if all their conditions hold.
+
+        Return the new revision, or ``None`` if a condition failed and nothing was written.
         """
         compare = [
             {"key": _base64(write.key), "target": "MOD", "result": "EQUAL", "mod_revision": str(write.mod_revision)}
@@ -365,11 +388,11 @@ class Client:
         return _revision(answer) if answer.get("succeeded") else None
 
     def delete(self, key: bytes, *, prefix: bool = False, timeout: float | None = None) -> int:
-        """Delete a key, or all keys that begin with it, at once. Returns how many there were."""
+        """Delete a key, or with ``prefix`` all keys that begin with it. Return the number of deleted keys."""
         return self.delete_range(KeyRange.of_prefix(key) if prefix else KeyRange(key), timeout=timeout)
 
     def delete_range(self, keys: KeyRange, *, timeout: float | None = None) -> int:
-        """Delete all keys of a range at once. Returns how many there were."""
+        """Delete all keys of a range atomically. Return the number of deleted keys."""
         return int(self._change("KV/DeleteRange", keys.request, timeout).get("deleted", 0))
 
     # --- leases ---
@@ -383,24 +406,28 @@ class Client:
         self._change("Lease/LeaseRevoke", {"ID": str(lease)}, timeout)
 
     def leases(self, *, timeout: float | None = None) -> int:
-        """How many leases there are."""
+        """Return the number of leases in the cluster."""
         return len(self._read("Lease/LeaseLeases", {}, timeout).get("leases", ()))
 
     # --- users and roles ---
 
     def read_auth(self, call: str, request: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-        """A call that reads users or roles, such as ``UserGet``, in the JSON shape of etcd's gateway."""
+        """Make a call that reads users or roles, such as ``UserGet``.
+
+        Request and response are in the gateway's JSON.
+        """
         return self._read(f"Auth/{call}", request, None)
 
     def change_auth(self, call: str, request: t.Mapping[str, t.Any]) -> None:
-        """A call that changes users or roles, such as ``UserAdd``, in the JSON shape of etcd's gateway."""
+        """Make a call that changes users or roles, such as ``UserAdd``. The request is in the gateway's JSON."""
         self._change(f"Auth/{call}", request, None)
 
 
 def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -> Client:
-    """Create a client for the server at a client URL. Does not connect yet.
+    """Create a client for the server at a client URL, without connecting yet.
 
-    Accepts ``HOST:PORT`` as etcdctl does, which means https if a CA or client certificate is set.
+    Like etcdctl, this accepts ``HOST:PORT``, which means https if a CA or client certificate is set, and otherwise
+    http.
 
     :param transport: a key of ``TRANSPORTS``.
     :raises InvalidInput: the endpoint or a certificate file is not valid.
@@ -413,16 +440,18 @@ def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -
 
 
 def _hex(decimal: t.Any) -> str:
-    """An ID of etcd's JSON in hexadecimal: ``8e9e05c52164694d`` for ``"10276657743932975437"``, empty for 0."""
+    """Convert a decimal ID from etcd's JSON to hexadecimal. Return an empty string for 0 or a missing ID."""
     number = int(decimal or 0)
     return format(number, "x") if number else ""
 
 
 def _decimal(member_id: str) -> str:
-    return str(int(member_id or "0", 16))  # a CORRUPT alarm may be of no certain member
+    """Convert a hexadecimal member ID to the decimal string of etcd's JSON."""
+    return str(int(member_id or "0", 16))  # a CORRUPT alarm may have no member ID
 
 
 def _member(entry: t.Mapping[str, t.Any]) -> Member:
+    """Convert a member from etcd's JSON."""
     return Member(
         id=_hex(entry.get("ID")),
         name=str(entry.get("name", "")),
@@ -433,6 +462,7 @@ def _member(entry: t.Mapping[str, t.Any]) -> Member:
 
 
 def _key_value(entry: t.Mapping[str, t.Any]) -> KeyValue:
+    """Convert a key and its value from etcd's JSON."""
     return KeyValue(
         key=base64.b64decode(entry.get("key", "")),
         value=base64.b64decode(entry.get("value", "")),
@@ -444,6 +474,7 @@ def _key_value(entry: t.Mapping[str, t.Any]) -> KeyValue:
 
 
 def _revision(answer: t.Mapping[str, t.Any]) -> int:
+    """Return the revision in the header of a response, or 0 if there is none."""
     return int(answer.get("header", {}).get("revision", 0))
 
 
@@ -452,19 +483,24 @@ def _base64(data: bytes) -> str:
 
 
 def _operation(write: Write) -> dict[str, t.Any]:
-    """A write as a part of a transaction."""
+    """Convert a write to the put or delete operation of a transaction, in etcd's JSON."""
     if write.value is None:
         return {"request_delete_range": {"key": _base64(write.key)}}
     return {"request_put": {"key": _base64(write.key), "value": _base64(write.value), "lease": str(write.lease)}}
 
 
 def next_length(page: KeyPage) -> int:
-    """How many keys to read after a page, as neighbours mostly have values of a similar size."""
+    """Return how many keys to request for the page after ``page``, so that the response stays near ``_PAGE_BYTES``.
+
+    The estimate assumes that neighboring keys have values of similar size. A page has at most ten times as many keys as
+    the previous page.
+    """
     largest = max(len(entry.value) for entry in page.entries)
     return max(1, min(10 * len(page.entries), _PAGE_BYTES // (largest + _KEY_BYTES)))
 
 
 def _too_many(prefix: bytes, count: int) -> InvalidInput:
+    """Build the error for a prefix whose keys exceed the limits of ``get_prefix``."""
     return InvalidInput(
         f"{count} keys begin with {prefix.decode('utf-8', 'replace')!r}. At once, {MOST_KEYS} keys with "
         f"{MOST_BYTES >> 20} MiB can be read.",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check whole endpoints and clusters, and ask whichever server answers."""
+"""Check the health and state of endpoints and clusters, and send a request to whichever server answers."""
 
 from __future__ import annotations
 
@@ -26,12 +26,15 @@ from .gateway import not_etcd
 from .transport import Connection
 
 _DENIED = (PermissionDenied, Unauthenticated)
-# Passwords are slow to verify by intention, and take seconds where a machine is busy.
+# Password hashing is slow by design, so a login can take seconds on a busy machine.
 _PATIENCE = 4
 
 
 class _EndpointReader:
-    """Reads one server and collects its ``problems``. Once ``silent``, it sends no more requests."""
+    """A helper that sends requests to one server and collects the errors in ``problems``.
+
+    Once ``silent`` is set, no more requests are sent. ``denied`` means that the server rejected the credentials.
+    """
 
     def __init__(self, endpoint: str) -> None:
         self._endpoint = endpoint
@@ -40,6 +43,7 @@ class _EndpointReader:
         self.denied = False
 
     def read(self, request: t.Callable[[], _Read]) -> _Read | None:
+        """Return the result of ``request``, or ``None`` if the request failed or the reader is ``silent``."""
         if self.silent:
             return None
         try:
@@ -59,14 +63,17 @@ class _EndpointReader:
 
 
 def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False) -> ObservedEndpoint:
-    """Read health, versions, status, members and alarms of a server, in up to six requests of ``timeout`` seconds each.
-    One that is healthy may take longer with the others, since it has to log in for them.
+    """Read the health, versions, status, members and alarms of a server.
 
-    Never raises a ``ClientError``: failures are described in ``problem``, including a server of another cluster. A
-    learner returns neither members nor alarms, a server without a leader only its own copy of the member list. A
-    CORRUPT alarm makes the member that has it unhealthy, and also every server whose alarms cannot be read.
+    This takes up to six requests of ``timeout`` seconds each. After a successful health check, the other requests have
+    a longer timeout, because they need a login.
 
-    :param peers: ask the leader which members it does not reach.
+    A ``ClientError`` is never raised. Failures are described in the result's ``problem``, as is a server of another
+    cluster. A learner returns neither members nor alarms, and a server without a leader returns only its local copy of
+    the member list. A CORRUPT alarm makes the affected member unhealthy, and also every server whose alarms cannot be
+    read.
+
+    :param peers: if the server is the leader, also find the members to which it has no connection.
     """
     try:
         healthy, reason = client.healthy(timeout=timeout)
@@ -84,7 +91,7 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         try:
             client.verify_cluster(status.cluster_id)
         except OtherCluster as error:
-            # Whether it is healthy does not matter to the expected cluster.
+            # The health of another cluster's server says nothing about the expected cluster.
             return ObservedEndpoint(endpoint=client.endpoint, healthy=False, problem=error.message, denied=True)
     members: tuple[Member, ...] | None = None
     last_known: tuple[Member, ...] | None = None
@@ -120,12 +127,15 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
 
 
 def check_endpoints(clients: t.Iterable[Client], *, timeout: float = 1.5) -> tuple[ObservedEndpoint, ...]:
-    """``check_endpoint`` for all clients in parallel; results are in the same order."""
+    """Run ``check_endpoint`` for all clients in parallel, and return the results in the order of the clients."""
     return tuple(in_parallel(lambda client: check_endpoint(client, timeout=timeout), clients))
 
 
 class ObservedCluster(t.NamedTuple):
-    """A cluster's endpoints and members. ``linearizable``: ``members`` is not just one server's own copy."""
+    """The checked endpoints and the member list of a cluster. ``members`` is ``None`` if no server returned a list.
+
+    If ``linearizable`` is false, ``members`` is only one server's local copy, which may be stale.
+    """
 
     observed: tuple[ObservedEndpoint, ...]
     members: tuple[Member, ...] | None = None
@@ -133,11 +143,11 @@ class ObservedCluster(t.NamedTuple):
 
 
 class ClusterClient:
-    """Observes a cluster repeatedly over the same connections.
+    """A client that observes a cluster repeatedly over the same connections.
 
-    :param endpoints: client URLs of some members.
-    :param client_of: creates the client for an endpoint.
-    :param whole: also observe members that are not in ``endpoints``.
+    :param endpoints: the client URLs of some members.
+    :param client_of: a function that creates the client for an endpoint.
+    :param whole: also observe the members that are not in ``endpoints``.
     """
 
     def __init__(self, endpoints: t.Sequence[str], client_of: t.Callable[[str], Client], *, whole: bool = True) -> None:
@@ -148,7 +158,7 @@ class ClusterClient:
         self._listed: tuple[Member, ...] | None = None
 
     def client(self, endpoint: str) -> Client:
-        """The client for an endpoint, created once.
+        """Return the client for an endpoint, creating it on first use.
 
         :raises InvalidInput: the endpoint is not valid.
         """
@@ -157,10 +167,10 @@ class ClusterClient:
         return self._clients[endpoint]
 
     def observe(self, *, timeout: float = 1.5) -> ObservedCluster:
-        """Check the endpoints, then all members that have not answered there, each in parallel.
+        """Check the given endpoints in parallel, and then, with ``whole``, all members that did not answer there.
 
-        Without a quorum, ``members`` is a server's own copy. If no server returns one, the members of the previous call
-        are checked: the given server may have left the cluster since.
+        Without a quorum, ``members`` is a server's local copy. If no server returns a member list, the members from the
+        previous call are checked, because the given server may have left the cluster since then.
 
         :raises InvalidInput: one of the endpoints is not valid.
         """
@@ -195,6 +205,7 @@ class ClusterClient:
     def _own_list(
         self, clients: t.Sequence[Client], observed: t.Sequence[ObservedEndpoint], timeout: float
     ) -> tuple[Member, ...] | None:
+        """Return the local member list of the first voter that provides it, or ``None`` if no voter does."""
         for client, endpoint in zip(clients, observed):
             if endpoint.status is not None and not endpoint.status.is_learner:
                 with contextlib.suppress(ClientError):
@@ -203,21 +214,24 @@ class ClusterClient:
 
 
 def require_endpoints(endpoints: t.Collection[str]) -> None:
-    """:raises InvalidInput: there is none."""
+    """Check that there is at least one endpoint.
+
+    :raises InvalidInput: ``endpoints`` is empty.
+    """
     if not endpoints:
         raise InvalidInput("endpoints is empty.", remedy="Set endpoints.")
 
 
 def cluster_client_of(params: t.Mapping[str, t.Any], connection: Connection, *, whole: bool = True) -> ClusterClient:
-    """The cluster client for a module's options (``connection_spec``)."""
+    """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``."""
     transport = params["transport"]
     return ClusterClient(params["endpoints"], lambda url: connect(url, connection, transport=transport), whole=whole)
 
 
 def on_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
-    """Try ``request`` with one client after the other until a server serves it. It must be idempotent.
+    """Call ``request`` with one client after another, and return the first result. The request must be idempotent.
 
-    :raises ClientError: no server could serve it, or one rejected it.
+    :raises ClientError: no server could serve the request, or a server rejected it.
     """
     failures: list[ClientError] = []
     for client in clients:
@@ -225,7 +239,7 @@ def on_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) ->
             return request(client)
         except (ForVoters, OtherCluster, Unauthenticated, Unavailable, Unreachable) as error:
             failures.append(error)
-    # One server may have a wrong certificate. If no other answers, that explains more than a missing answer.
+    # An authentication error, such as a wrong certificate, tells the user more than another server's missing answer.
     raise next((error for error in failures if isinstance(error, Unauthenticated)), failures[-1])
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Transport over etcd's HTTP/JSON gateway, with Python's standard library only."""
+"""Provide the transport over etcd's HTTP/JSON gateway, using only Python's standard library."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ from .._core.errors import (
 )
 from .transport import Connection
 
-_PARTIAL_CHAIN = ssl.VerifyFlags(0x80000)  # named since Python 3.10
-# The paths that do not follow from the names of their calls.
+_PARTIAL_CHAIN = ssl.VerifyFlags(0x80000)  # ssl.VERIFY_X509_PARTIAL_CHAIN since Python 3.10
+# The gateway paths that cannot be derived from the name of the call.
 _OTHER_PATHS = {
     "Auth/UserChangePassword": "auth/user/changepw",
     "KV/Compact": "kv/compaction",
@@ -48,7 +48,7 @@ DEFAULT_PORT = 2379
 # etcd's share of a call's timeout, so that its own error arrives before the socket times out.
 _SERVER_SHARE = 0.9
 
-# Where tokens are valid for a second, a busy server may take longer to answer than that.
+# If tokens are valid for only a second, a token can expire before a busy server has handled the request.
 _LOGINS = 4
 
 # etcd's messages
@@ -58,7 +58,7 @@ NO_PASSWORD = "password was given for no password user"
 
 
 class _ErrorRule(t.NamedTuple):
-    """An error message of etcd that needs another class than its gRPC code implies, or a remedy."""
+    """An error message of etcd that needs a remedy, or a different exception class than its gRPC code implies."""
 
     fragment: str
     kind: type[ClientError]
@@ -84,7 +84,7 @@ _ERROR_RULES = (
     _ErrorRule("role name not found", NotFound),
     _ErrorRule("role is not granted to the user", NotFound),
     _ErrorRule("permission is not granted to the role", NotFound),
-    # 3.5 has no code for it in streams.
+    # In streams, etcd 3.5 sends this message without a gRPC code.
     _ErrorRule("permission denied", PermissionDenied, "Log in as a user with a role that allows this."),
     _ErrorRule("rpc not supported for learner", ForVoters, "Ask a voting member."),
     _ErrorRule(
@@ -160,16 +160,18 @@ _TLS_ERRORS: dict[str, tuple[type[ClientError], str, str]] = {
 
 
 def path_of(rpc: str) -> str:
-    """The path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``."""
+    """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``."""
     service, _slash, call = rpc.partition("/")
     words = [word for word in re.findall("[A-Z][a-z]+", call) if word != service]
     return "/v3/" + (_OTHER_PATHS.get(rpc) or "/".join([service, *words[:2]]).lower())
 
 
 def error_of(endpoint: str, subject: str, status: int, body: str) -> ClientError:
-    """The exception for an answer with a status other than 200. ``subject`` is the call or path.
+    """Build the exception, with a remedy if one is known, for a response whose HTTP status is not 200.
 
-    ``body`` may be an error object of the gateway (3.4 to 3.7), one of a stream (nested in ``error``), or plain text.
+    :param subject: the call or the path that was requested.
+    :param body: an error object of the gateway (etcd 3.4 to 3.7), the error object of a stream (nested in ``error``),
+        or plain text.
     """
     code, reason = _code_and_reason(body)
     remedy = ""
@@ -195,12 +197,12 @@ def error_of(endpoint: str, subject: str, status: int, body: str) -> ClientError
 
 
 def kind_of(status: int) -> type[ClientError]:
-    """The class of the exception for an HTTP status that is an error."""
+    """Return the exception class for an HTTP error status."""
     return _BY_STATUS.get(status) or (Unavailable if status >= http.client.INTERNAL_SERVER_ERROR else Rejected)
 
 
 def not_etcd(endpoint: str, what: str, **details: str) -> NotFound:
-    """The exception for an answer to a call, or a page, that etcd would not return."""
+    """Build the exception for a response that etcd would never send. ``what`` is the requested call or path."""
     return NotFound(
         f"{endpoint} does not answer {what} as etcd does.",
         endpoint=endpoint,
@@ -210,7 +212,7 @@ def not_etcd(endpoint: str, what: str, **details: str) -> NotFound:
 
 
 def _code_and_reason(body: str) -> tuple[int, str]:
-    """gRPC code (0 if unknown) and message of an error answer."""
+    """Return the gRPC code (0 if unknown) and the message in the body of an error response."""
     answer = json_object(body)
     if answer is None:
         return 0, " ".join(body.split())[:300]
@@ -223,7 +225,7 @@ def _code_and_reason(body: str) -> tuple[int, str]:
 
 
 def json_object(body: str) -> dict[str, t.Any] | None:
-    """An answer that is an object; ``None`` if it is something else."""
+    """Parse ``body`` as a JSON object. Return ``None`` if it is not valid JSON or not an object."""
     try:
         answer = json.loads(body)
     except ValueError:
@@ -232,7 +234,7 @@ def json_object(body: str) -> dict[str, t.Any] | None:
 
 
 class Limit:
-    """A timeout in seconds for a call as a whole, from now on."""
+    """The deadline for a whole call, ``seconds`` from now."""
 
     def __init__(self, seconds: float) -> None:
         self.seconds = seconds
@@ -245,16 +247,16 @@ class Limit:
 
 
 class GatewayTransport:
-    """One server's gateway over one kept connection. See ``transport.Transport``.
+    """A ``transport.Transport`` that uses one server's gateway over a persistent HTTP connection.
 
-    Ignores proxy variables. The timeout of a call covers connecting, authenticating and the request, but not name
-    resolution.
+    Proxy environment variables are ignored. The timeout of a call covers connecting, authenticating and the request,
+    but not name resolution.
     """
 
     def __init__(self, endpoint: str, connection: Connection) -> None:
-        """Does not connect yet.
+        """Create the transport without connecting.
 
-        :param endpoint: a URL with scheme ``http`` or ``https``; the default port is 2379.
+        :param endpoint: a URL with the scheme ``http`` or ``https``. The default port is 2379.
         :raises InvalidInput: the URL or a certificate file is not valid.
         """
         self.endpoint = endpoint
@@ -266,6 +268,7 @@ class GatewayTransport:
         self._http = _make_http(endpoint, connection)
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
+        """Make a call. If a user is set, log in first, and log in again whenever the token has become invalid."""
         limit = self._limit(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
@@ -289,9 +292,14 @@ class GatewayTransport:
         self._http.close()
 
     def _limit(self, timeout: float | None) -> Limit:
+        """Start the deadline for a call, by default with the timeout of the connection."""
         return Limit(self._connection.timeout if timeout is None else timeout)
 
     def _authenticate(self, limit: Limit) -> None:
+        """Log in and store the token.
+
+        If the password is wrong, try ``new_password``. The password that works is tried first from then on.
+        """
         self._token = None
         try:
             self._token = self._log_in(self._passwords[0], limit)
@@ -302,7 +310,7 @@ class GatewayTransport:
             self._passwords.reverse()
 
     def _log_in(self, password: str, limit: Limit) -> str:
-        """The token; empty where authentication is off."""
+        """Log in with a password and return the token, or an empty string if authentication is disabled."""
         request = {"name": self._connection.user, "password": password}
         try:
             return str(self._post("Auth/Authenticate", request, limit).get("token", ""))
@@ -312,6 +320,10 @@ class GatewayTransport:
             return ""
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Limit) -> dict[str, t.Any]:
+        """Send one call with the current token, and return the decoded response.
+
+        :raises ClientError: the call failed.
+        """
         milliseconds = max(1, int(limit.remaining * 1000 * _SERVER_SHARE))
         headers = {"Content-Type": "application/json", "Grpc-Timeout": f"{milliseconds}m"}
         if self._token:
@@ -328,6 +340,10 @@ class GatewayTransport:
     def _exchange(
         self, method: str, path: str, body: bytes | None, headers: dict[str, str], limit: Limit
     ) -> tuple[int, str]:
+        """Send one HTTP request, and return the status and the body of the response.
+
+        :raises ClientError: no response arrived. The connection is closed in that case.
+        """
         identified: bool | None = None
         try:
             self._connect(limit)
@@ -341,9 +357,9 @@ class GatewayTransport:
             raise _unreachable(self.endpoint, error, limit.seconds, identified=identified) from error
 
     def _connect(self, limit: Limit) -> None:
-        """Connect unless the kept connection still works, and set its timeout.
+        """Connect unless the existing connection is still open, and set the socket's timeout to the remaining time.
 
-        If a kept connection is readable before a request, the server has closed it.
+        If the existing connection is readable before a request was sent, the server has closed it.
         """
         if self._http.sock is not None:
             with selectors.DefaultSelector() as selector:
@@ -361,9 +377,11 @@ class GatewayTransport:
 
 @contextlib.contextmanager
 def _time_limit(sock: socket.socket, limit: Limit) -> t.Iterator[None]:
-    """Shut the socket down after the limit. Its own timeout starts anew with each packet.
+    """Shut the socket down if the ``with`` block is still running at the deadline.
 
-    :raises socket.timeout: the limit was exceeded.
+    The socket's own timeout is not enough, because it starts again with each packet.
+
+    :raises socket.timeout: the deadline has passed.
     """
     over = threading.Event()
 
@@ -387,7 +405,7 @@ def _time_limit(sock: socket.socket, limit: Limit) -> t.Iterator[None]:
 
 
 def _is_stale(error: Unauthenticated) -> bool:
-    """Whether a new token may help, as opposed to another password or certificate."""
+    """Return whether an authentication error may be due to an outdated token, rather than a password or certificate."""
     reason = error.details.get("reason", "")
     return "authentication failed" not in reason and "CommonName" not in reason and bool(reason)
 
@@ -398,6 +416,10 @@ class _Http(http.client.HTTPConnection):
 
 
 def _make_http(endpoint: str, connection: Connection) -> _Http:
+    """Create the HTTP or HTTPS connection object for an endpoint, without connecting.
+
+    :raises InvalidInput: the endpoint or a certificate file is not valid.
+    """
     invalid = InvalidInput(
         f"{shown(endpoint)!r} is not a valid endpoint.", remedy="Use http://HOST:PORT or https://HOST:PORT."
     )
@@ -419,7 +441,7 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
 def tls_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that accepts the same certificates as etcd.
 
-    :raises InvalidInput: a file cannot be read.
+    :raises InvalidInput: a certificate or key file cannot be read.
     """
     try:
         context = ssl.create_default_context(cafile=connection.ca_path)
@@ -428,9 +450,9 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
             f"The certificate authorities in {connection.ca_path} (ca_path) cannot be read: {error}.",
             remedy="Set ca_path to a file in PEM format. `openssl x509 -inform der` converts a binary .cer file.",
         ) from error
-    # Python 3.13 is stricter than etcd: it rejects authorities without the extension for key usage.
+    # Python 3.13 is stricter than etcd: it rejects CA certificates without the key usage extension.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    # Before Python 3.13, an intermediate authority is only trusted together with its root.
+    # Without this flag, Python before 3.13 only trusts an intermediate CA together with its root CA.
     context.verify_flags |= _PARTIAL_CHAIN
     if not connection.validate_certs:
         context.check_hostname = False
@@ -438,7 +460,7 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
     context.set_alpn_protocols(["http/1.1"])
     if connection.client_cert is not None:
         try:
-            # Without a password OpenSSL would ask for one on the terminal.
+            # Without this argument, OpenSSL would prompt for a password on the terminal.
             context.load_cert_chain(connection.client_cert, connection.client_key, password="")
         except OSError as error:
             files = " and ".join(path for path in (connection.client_cert, connection.client_key) if path)
@@ -450,15 +472,17 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
 
 
 def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
-    """The exception for a TLS connection that failed. ``problem`` is a key of the table."""
+    """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``."""
     kind, text, remedy = _TLS_ERRORS[problem]
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)
 
 
 def _unreachable(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
-    """The exception for a request without an answer.
+    """Convert a socket, TLS or HTTP error to a ``ClientError`` that explains why no response arrived.
 
-    ``identified``: whether there is a client certificate; ``None`` without TLS, or before it was agreed on.
+    :param seconds: the timeout of the call.
+    :param identified: whether a client certificate is configured; ``None`` without TLS, or if the handshake did not
+        finish.
     """
     reason = str(error) or type(error).__name__
     if isinstance(error, ssl.SSLCertVerificationError):

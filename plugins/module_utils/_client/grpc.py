@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Transport over gRPC, with the libraries ``etcd3`` (for its messages) and ``grpcio``.
+"""Provide the transport over gRPC, using the libraries ``grpcio`` and ``etcd3`` (for its message definitions).
 
-The libraries are only imported for the first transport, which takes about 0.2 s.
+The libraries are imported when the first transport is created, which takes about 0.2 s.
 """
 
 from __future__ import annotations
@@ -32,10 +32,10 @@ from .transport import Connection, LibraryMissing
 _CANCELLED, _UNKNOWN, _DEADLINE_EXCEEDED, _INTERNAL, _UNAVAILABLE = 1, 2, 4, 13, 14
 
 _OPTIONS = (
-    ("grpc.enable_http_proxy", 0),  # as for the gateway
+    ("grpc.enable_http_proxy", 0),  # ignore proxies, as the gateway transport does
     ("grpc.service_config_disable_resolution", 1),
     ("grpc.max_receive_message_length", -1),
-    # Otherwise a new channel inherits the backoff of previous ones to the same address.
+    # Otherwise a new channel inherits the backoff of previous channels to the same address.
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.min_reconnect_backoff_ms", 100),
@@ -48,16 +48,16 @@ _VENV = "/opt/etcd/python"
 
 
 class GrpcTransport(GatewayTransport):
-    """One server's API over gRPC, with pages such as ``/health`` over HTTP. See ``transport.Transport``.
+    """A ``transport.Transport`` that calls one server's API over gRPC, and fetches pages like ``/health`` over HTTP.
 
-    Unlike the gateway, it supports authentication by a client certificate's common name. ``etcd3``'s own client is not
-    used: it has no timeouts, drops etcd's error messages, and does not trust the system's certificate authorities.
+    Unlike the gateway, gRPC supports authentication by a client certificate's common name. The client of the ``etcd3``
+    library is not used, because it has no timeouts, drops etcd's error messages, and does not trust the system's CAs.
     """
 
     def __init__(self, endpoint: str, connection: Connection) -> None:
-        """Does not connect yet.
+        """Create the transport without connecting.
 
-        :raises InvalidInput: the URL or a certificate file is not valid.
+        :raises InvalidInput: the URL or a certificate file is not valid, or ``validate_certs`` is off for an https URL.
         :raises LibraryMissing: a library is missing.
         """
         super().__init__(endpoint, connection)
@@ -75,6 +75,7 @@ class GrpcTransport(GatewayTransport):
         self._drop()
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Limit) -> dict[str, t.Any]:
+        """Send one call over gRPC, and return the response in the gateway's JSON format."""
         method = self._messages.method(rpc)
         if self._channel is None:
             self._channel = self._make_channel()
@@ -92,6 +93,7 @@ class GrpcTransport(GatewayTransport):
         return answer
 
     def _drop(self) -> None:
+        """Close the gRPC channel, if one is open."""
         if self._channel is not None:
             self._channel.close()
             self._channel = None
@@ -113,10 +115,11 @@ class GrpcTransport(GatewayTransport):
 
 
 def failure_of(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:
-    """The exception for a failed call, of the same class as with the gateway.
+    """Build the exception for a failed gRPC call, with the same class as the gateway transport would raise.
 
     :param code: the gRPC code.
-    :param details: the message of etcd or of the gRPC library.
+    :param details: the message from etcd or from the gRPC library.
+    :param seconds: the timeout of the call.
     """
     from_etcd = details.startswith(("etcdserver: ", "mvcc: ", "auth: ", "context ", "raft: "))
     if code == _DEADLINE_EXCEEDED and not from_etcd:
@@ -141,9 +144,10 @@ def failure_of(endpoint: str, rpc: str, code: int, details: str, seconds: float)
 
 
 def is_installed(requirements: t.Sequence[str]) -> bool:
-    """Whether this Python finds the libraries, without importing them.
+    """Return whether this Python finds the libraries ``grpc`` and ``etcd3``, without importing them.
 
-    If there are ``requirements``, the virtual environment must have been made with them.
+    If ``requirements`` is not empty, the virtual environment must also have been created with exactly these
+    requirements.
     """
     _use_environment()
     made_with = read_text(os.path.join(_VENV, "requirements.txt")).splitlines() if requirements else []
@@ -151,6 +155,7 @@ def is_installed(requirements: t.Sequence[str]) -> bool:
 
 
 def _use_environment() -> None:
+    """Add the packages of the role's virtual environment to ``sys.path``, if that environment exists."""
     packages = "{}/lib/python{}.{}/site-packages".format(_VENV, *sys.version_info)
     if os.path.isdir(packages) and packages not in sys.path:
         sys.path.append(packages)  # last, so that this Python's own packages take precedence
@@ -158,7 +163,12 @@ def _use_environment() -> None:
 
 @functools.lru_cache(maxsize=None)
 def _grpc() -> t.Any:
-    # Otherwise it logs lost connections to stderr, looks up its configuration in DNS, and hooks into fork().
+    """Import and return the ``grpc`` module.
+
+    :raises LibraryMissing: this Python cannot import the module.
+    """
+    # Without these settings, gRPC logs lost connections to stderr, looks up its configuration in DNS, and hooks into
+    # fork().
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
     os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
@@ -170,7 +180,10 @@ def _grpc() -> t.Any:
 
 
 def load_messages() -> Messages:
-    """:raises LibraryMissing: this Python cannot import the libraries."""
+    """Return the definitions of etcd's gRPC messages, loading them on first use. This function is thread-safe.
+
+    :raises LibraryMissing: this Python cannot import the libraries.
+    """
     with _importing:
         try:
             return _cached_messages()
@@ -183,6 +196,7 @@ _cached_messages = functools.lru_cache(maxsize=None)(Messages)
 
 
 def _library_missing(error: Exception) -> LibraryMissing:
+    """Convert an import error to an exception that explains how to install the libraries."""
     reason = (str(error).strip() or type(error).__name__).splitlines()[0].rstrip(".")
     return LibraryMissing(
         f"gRPC needs the Python library etcd3, which {sys.executable or 'this Python'} cannot import: {reason}.",
@@ -192,7 +206,7 @@ def _library_missing(error: Exception) -> LibraryMissing:
 
 
 def _system_authorities() -> bytes | None:
-    """The authorities that Python trusts; gRPC would use its own."""
+    """Return the CA certificates that Python trusts as PEM, or ``None``. By default, gRPC would use its own bundle."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return read_bytes(paths.cafile)

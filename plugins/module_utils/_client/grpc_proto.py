@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""etcd's gRPC messages: those of the library ``etcd3``, updated to etcd 3.7.
+"""Define etcd's gRPC messages by extending the definitions of the library ``etcd3`` to etcd 3.7.
 
 ``etcd3`` 0.12.0 has the API of etcd 3.3. Its descriptors are copied to a separate pool and completed there, which
 leaves the library itself unchanged.
@@ -26,7 +26,7 @@ _OPTIONAL, _REPEATED = 1, 3
 
 
 class _Field(t.NamedTuple):
-    """``kind`` is the full name of a message or an enum type."""
+    """A protobuf field. If its type is a message or an enum, ``kind`` is the full name of that type."""
 
     name: str
     number: int
@@ -36,12 +36,13 @@ class _Field(t.NamedTuple):
 
 
 def _of(name: str, number: int, kind: str, *, repeated: bool = False) -> _Field:
+    """Describe a field whose type is the etcd message named ``kind``."""
     return _Field(name, number, _MESSAGE, f".{PACKAGE}.{kind}", repeated)
 
 
 _HEADER = _of("header", 1, "ResponseHeader")
 
-# Messages that etcd3 lacks, or fields of those that it has.
+# The messages that etcd3 lacks, and the fields that its messages lack.
 _FIELDS: dict[str, tuple[_Field, ...]] = {
     "AuthStatusRequest": (),
     "AuthStatusResponse": (_HEADER, _Field("enabled", 2, _BOOL), _Field("authRevision", 3, _UINT64)),
@@ -68,7 +69,7 @@ _FIELDS: dict[str, tuple[_Field, ...]] = {
     ),
 }
 _ENUMS = {"DowngradeRequest": ("DowngradeAction", ("VALIDATE", "ENABLE", "CANCEL"))}
-# Fields whose type has changed; the same on the wire.
+# Fields whose declared type has changed. Their wire format is the same.
 _TYPES = {"AuthRoleRevokePermissionRequest": {"key": _BYTES, "range_end": _BYTES}}
 _METHODS = {"Auth": ("AuthStatus",), "Cluster": ("MemberPromote",), "Maintenance": ("Downgrade",)}
 
@@ -83,14 +84,14 @@ class Method:
 
 
 class Messages:
-    """The calls of etcd's API.
+    """The definitions of the methods and messages of etcd's gRPC API.
 
     :raises ImportError: ``etcd3`` or ``protobuf`` is not installed.
     :raises TypeError: this process has loaded an implementation of protobuf that ``etcd3`` 0.12.0 does not support.
     """
 
     def __init__(self) -> None:
-        # etcd3's generated code only works with this implementation of protobuf 4 and newer.
+        # With protobuf 4 and newer, etcd3's generated code only works with the pure Python implementation.
         os.environ.setdefault("PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION", "python")
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
@@ -106,7 +107,7 @@ class Messages:
         self._pool.AddSerializedFile(file.SerializeToString())
 
     def method(self, rpc: str) -> Method:
-        """The method for a call such as ``Cluster/MemberList``.
+        """Return the gRPC path and the converters for a call such as ``Cluster/MemberList``.
 
         :raises KeyError: there is no such method.
         """
@@ -126,13 +127,17 @@ class Messages:
         return Method(f"/{PACKAGE}.{service}/{name}", encode, decode)
 
     def _class(self, described: t.Any) -> t.Any:
+        """Return the Python class for a message descriptor."""
         if hasattr(self._factory, "GetMessageClass"):
             return self._factory.GetMessageClass(described)
         return self._factory.MessageFactory(self._pool).GetPrototype(described)  # protobuf 3
 
 
 def _complete(file: t.Any) -> None:
-    """Add what is missing to a ``FileDescriptorProto``, field by field, as a newer ``etcd3`` may have some."""
+    """Add the missing messages, fields, enums and methods to a ``FileDescriptorProto``, in place.
+
+    Each item is checked separately, because a newer ``etcd3`` may already have some of them.
+    """
     messages = {message.name: message for message in file.message_type}
     for name, fields in _FIELDS.items():
         if name not in messages:
@@ -151,6 +156,7 @@ def _complete(file: t.Any) -> None:
 
 
 def _add_fields(message: t.Any, fields: t.Iterable[_Field]) -> None:
+    """Add each field to a message descriptor, unless the descriptor already has that field number."""
     present = {field.number for field in message.field}
     for field in fields:
         if field.number not in present:
@@ -164,6 +170,7 @@ def _add_fields(message: t.Any, fields: t.Iterable[_Field]) -> None:
 
 
 def _add_methods(service: t.Any, names: t.Iterable[str]) -> None:
+    """Add each named method to a service descriptor, unless the descriptor already has that method."""
     present = {method.name for method in service.method}
     for name in names:
         if name not in present:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ranges of keys, and values, as etcd's API and people have them. Pure."""
+"""Convert key ranges and values between the user's notation and etcd's API. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -17,22 +17,25 @@ _OPEN = b"\0"
 
 
 class KeyRange(t.NamedTuple):
-    """The keys from ``first`` to before ``end``; with a zero byte as ``end`` all that follow, without it one key."""
+    """The keys from ``first`` up to but excluding ``end``.
+
+    If ``end`` is empty, the range is the single key ``first``. If ``end`` is a zero byte, the range has no upper limit.
+    """
 
     first: bytes
     end: bytes = b""
 
     @classmethod
     def of_prefix(cls, prefix: bytes) -> KeyRange:
-        """The keys that begin with ``prefix``; all keys for ``b""``."""
+        """Return the range of the keys that begin with ``prefix``. ``b""`` matches all keys."""
         stem = prefix.rstrip(b"\xff")
         return cls(prefix or _OPEN, stem[:-1] + bytes((stem[-1] + 1,)) if stem else _OPEN)
 
     @classmethod
     def parse(cls, text: str) -> KeyRange:
-        """``/key``, ``/prefix/*``, or as etcdctl prints ranges: ``[/a, /c)`` ends before /c, and ``[/a, )`` never.
+        """Parse ``/key``, ``/prefix/*``, or a range as etcdctl prints it: ``[/a, /c)``, or ``[/a, )`` without an end.
 
-        :raises InvalidInput: it has no keys.
+        :raises InvalidInput: the string is empty, or the range contains no keys.
         """
         if text.startswith("[") and text.endswith(")") and "," in text:
             first, end = (part.strip(" ").encode() for part in text[1:-1].split(",", 1))
@@ -48,12 +51,12 @@ class KeyRange(t.NamedTuple):
 
     @property
     def request(self) -> dict[str, str]:
-        """As a part of requests in the JSON format of etcd's gateway."""
+        """The fields ``key`` and ``range_end`` for a request in the gateway's JSON format."""
         key, end = (base64.b64encode(part).decode("ascii") for part in self)
         return {"key": key, "range_end": end}
 
     def covers(self, key: bytes) -> bool:
-        """Whether it has a key."""
+        """Return whether ``key`` is in the range."""
         return self.first <= key and (self.end == _OPEN or key < self.end) if self.end else key == self.first
 
     def __str__(self) -> str:
@@ -67,16 +70,16 @@ class KeyRange(t.NamedTuple):
         return f"[{first}, {'' if self.end == _OPEN else end or first + _OPEN.decode()})"
 
 
-# --- Values as playbooks have them, and the bytes that etcd stores for them ---
+# --- Convert between values in playbooks and the bytes that etcd stores ---
 
-# Former versions of this collection stored booleans as Python prints them.
+# Earlier versions of this collection stored booleans as Python prints them.
 _FORMER_BOOLEANS = {b"True": True, b"False": False}
 
 
 def to_bytes(value: t.Any) -> bytes:
-    """Text unchanged, and everything else as JSON.
+    """Encode a value for etcd: a string as UTF-8, and everything else as JSON.
 
-    :raises InvalidInput: the value has no such form. The message does not contain it, as it may be a secret.
+    :raises InvalidInput: the value cannot be encoded. The message omits the value, which may be a secret.
     """
     try:
         text = value if isinstance(value, str) else json.dumps(value, ensure_ascii=False, allow_nan=False)
@@ -88,7 +91,10 @@ def to_bytes(value: t.Any) -> bytes:
 
 
 def from_base64(value: t.Any) -> bytes:
-    """:raises InvalidInput: the value is not valid Base64."""
+    """Decode a Base64 value.
+
+    :raises InvalidInput: the value is not valid Base64.
+    """
     if value is None or isinstance(value, (dict, list)):
         raise InvalidInput("With base64, the value must be text.", remedy="Remove base64 to store it as JSON.")
     try:
@@ -98,12 +104,15 @@ def from_base64(value: t.Any) -> bytes:
 
 
 def is_stored_as(stored: bytes, value: t.Any) -> bool:
-    """Whether stored bytes mean ``value``: JSON may have other spaces or another order of keys, text may not."""
+    """Return whether the stored bytes represent ``value``.
+
+    A string must match exactly. Other values are compared as JSON, ignoring whitespace and the order of keys.
+    """
     if isinstance(value, str):
         return stored == to_bytes(value)
     try:
         meaning = _FORMER_BOOLEANS[stored] if stored in _FORMER_BOOLEANS else json.loads(stored.decode())
     except (RecursionError, ValueError):
         return False
-    # not by ==, for which 1 is true
+    # Compare the JSON, because 1 == True in Python.
     return json.dumps(meaning, sort_keys=True) == json.dumps(value, sort_keys=True)

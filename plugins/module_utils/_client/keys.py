@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read keys for people and playbooks."""
+"""Read keys, and decode their values for the results of modules and lookups."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ FORMATS = ("text", "json", "base64")
 
 @contextlib.contextmanager
 def connected(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
-    """Clients for all endpoints.
+    """Provide a client for each endpoint, and close all clients at the end of the ``with`` block.
 
     :raises InvalidInput: there are no endpoints.
     """
@@ -36,11 +36,12 @@ def connected(endpoints: t.Sequence[str], connection: Connection, transport: str
 def read_keys(
     clients: t.Sequence[Client], key: str, *, prefix: bool, form: str, limit: int = 0
 ) -> tuple[list[dict[str, t.Any]], int]:
-    """The key, or all keys that begin with it, sorted, or the first ``limit`` of them, and how many there are in all.
+    """Read a key, or with ``prefix`` the keys that begin with it, from the first server that answers.
 
-    They are as plugins return them, with key, value and revision.
+    Return the first ``limit`` matches (0: all) sorted by key, and the total number of matches. Each match is a
+    dictionary with ``key``, ``value`` and ``revision``.
 
-    :param form: one of ``FORMATS``.
+    :param form: the format of the values, one of ``FORMATS``.
     :raises DataError: a value does not have this format.
     :raises InvalidInput: there are too many keys.
     """
@@ -60,7 +61,10 @@ def read_keys(
 
 
 def decode_value(entry: KeyValue, form: str) -> t.Any:
-    """:raises DataError: the value does not have this format."""
+    """Return a key's value as a string (``text``), as parsed JSON (``json``), or encoded in Base64 (``base64``).
+
+    :raises DataError: the value does not have the format ``form``.
+    """
     if form == "base64":
         return base64.b64encode(entry.value).decode("ascii")
     try:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The interface of transports, and the parameters of a connection."""
+"""Define the interface of transports and the parameters of a connection."""
 
 from __future__ import annotations
 
@@ -16,16 +16,18 @@ from .._core.errors import InvalidInput
 
 
 class LibraryMissing(InvalidInput):
-    """This Python cannot import the gRPC libraries."""
+    """The gRPC libraries cannot be imported by this Python."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Connection:
-    """How to connect to the servers of a cluster. ``timeout`` is for one request, in seconds.
+    """The parameters for connecting to the servers of a cluster.
 
-    ``cluster_id`` is the expected cluster, empty for any. Without ``ca_path`` the system's certificate authorities are
-    trusted. ``client_key`` is not needed if ``client_cert`` contains the key. ``new_password``
-    is tried if ``password`` is refused.
+    * ``ca_path``: the CA certificates. By default, the system's CAs are trusted.
+    * ``client_key``: not needed if ``client_cert`` contains the key.
+    * ``timeout``: the limit for one request, in seconds.
+    * ``cluster_id``: the ID of the expected cluster, or an empty string for any cluster.
+    * ``new_password``: tried if the server rejects ``password``.
     """
 
     ca_path: str | None = None
@@ -40,23 +42,24 @@ class Connection:
 
 
 class Transport(t.Protocol):
-    """Calls to one server in the JSON format of etcd's gateway: 64-bit numbers are strings, bytes are base64.
+    """A way to call one server, in the JSON format of etcd's gateway: 64-bit numbers are strings, bytes are Base64.
 
-    Not thread-safe. ``endpoint`` is the server's URL.
+    A transport is not thread-safe. ``endpoint`` is the server's URL.
     """
 
     endpoint: str
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        """Make a unary call such as ``Cluster/MemberList``, authenticated if a user is set.
+        """Make a unary call such as ``Cluster/MemberList``, authenticated if a user is set, and return the response.
 
-        :raises ClientError: the subclass is the kind of failure, ``details["reason"]`` is etcd's own message.
+        :raises ClientError: the call failed. The subclass is the kind of failure, and ``details["reason"]`` is etcd's
+            own message.
         """
 
     def get(self, path: str, *, timeout: float | None = None) -> tuple[int, str]:
-        """Fetch an HTTP page such as ``/health`` without credentials. Returns status and text.
+        """Fetch an HTTP page such as ``/health`` without credentials. Return the HTTP status and the body.
 
-        :raises Unreachable: there was no answer.
+        :raises Unreachable: the server did not answer.
         """
 
     def close(self) -> None:
@@ -64,10 +67,11 @@ class Transport(t.Protocol):
 
 
 def local_url(environment: t.Mapping[str, str]) -> str:
-    """The URL at which to reach a server from its own machine; empty if it only listens on unix sockets.
+    """Return the client URL at which a server with these ``ETCD_*`` variables is reachable from its own machine.
 
-    Prefers loopback without TLS, then an address that other hosts use, as certificates seldom include loopback. If
-    ``listen-client-http-urls`` is set, the gateway is only there.
+    The result is empty if the server only listens on Unix sockets. Loopback without TLS is preferred, then an address
+    that other hosts use, because certificates seldom include loopback. If ``listen-client-http-urls`` is set, only
+    those URLs serve the gateway.
     """
     listened = environment.get("ETCD_LISTEN_CLIENT_HTTP_URLS") or environment.get("ETCD_LISTEN_CLIENT_URLS")
     urls = [_reachable(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
@@ -75,6 +79,7 @@ def local_url(environment: t.Mapping[str, str]) -> str:
 
 
 def _rank(url: str) -> int:
+    """Return the sort key for ``local_url``: 0 for loopback without TLS, 2 for loopback with TLS, and otherwise 1."""
     secure = url.startswith("https:")
     if is_loopback(urlsplit(url).hostname or ""):
         return 2 if secure else 0
@@ -82,6 +87,10 @@ def _rank(url: str) -> int:
 
 
 def _reachable(url: str) -> str:
+    """Convert a listen URL to a URL to connect to. Return an empty string if it is not an HTTP or HTTPS URL.
+
+    A wildcard address or ``localhost`` is replaced with a loopback address.
+    """
     parts = http_parts(url)
     if parts is None:
         return ""
@@ -97,9 +106,9 @@ _COMMON_NAME = b"\x55\x04\x03"  # the object identifier 2.5.4.3
 
 
 def common_name(path: str) -> str:
-    """The common name of the first certificate in a PEM file; empty if it has none.
+    """Return the common name of the first certificate in a PEM file, or an empty string if it has no common name.
 
-    :raises InvalidInput: there is no certificate that can be read.
+    :raises InvalidInput: the file has no readable certificate.
     """
     try:
         with open(path, encoding="latin-1") as file:
@@ -117,7 +126,7 @@ def common_name(path: str) -> str:
 
 
 def _elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
-    """Tag and content of each element of DER data."""
+    """Yield the tag and the content of each top-level element in DER data."""
     while data:
         tag, length, begin = data[0], data[1], 2
         if length & 0x80:

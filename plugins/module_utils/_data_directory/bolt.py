@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the file of a database, in which etcd keeps all keys.
+"""Read the bbolt database file in which etcd stores all keys.
 
-The format is that of bbolt. A file consists of pages of the same size; one that needs more continues on the pages after
-it. Pages are a tree: branches have the numbers of other pages, and leaves have entries. Entries at the top are buckets,
-each of which is a tree of its own, or a single leaf in the entry itself. Two pages at the beginning have the root; that
-of the newer transaction is valid.
+The file consists of pages of equal size. A page that needs more space overflows into the following pages. The pages
+form a B+ tree: branch pages hold the numbers of their child pages, and leaf pages hold entries. The entries of the
+top-level tree are buckets. Each bucket is either a tree of its own, or a single leaf that is stored inline in the
+entry. The first two pages are meta pages, which point to the root. The meta page with the newer transaction is valid.
 """
 
 from __future__ import annotations
@@ -22,15 +22,15 @@ from .._machine.owner_files import open_descriptor
 
 _MAGIC, _VERSION = 0xED0CDAED, 2
 _BRANCH, _LEAF = 1, 2
-_PAGE = struct.Struct("<QHHI")  # number, kind, entries, further pages
+_PAGE = struct.Struct("<QHHI")  # page number, type, number of entries, overflow pages
 _META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root, sequence, free list, pages, transaction
-_CHILD = struct.Struct("<IIQ")  # position of the key, its size, page
-_ENTRY = struct.Struct("<IIII")  # flags, position of the key from here, its size, size of the value
+_CHILD = struct.Struct("<IIQ")  # offset of the key, size of the key, page number
+_ENTRY = struct.Struct("<IIII")  # flags, offset of the key from this header, key size, value size
 _BUCKET = struct.Struct("<QQ")  # root, sequence
 
 
 class Entry(t.NamedTuple):
-    """``position`` is where the value begins in the file."""
+    """A key and its value in a bucket. ``position`` is the file offset of the value."""
 
     key: bytes
     value: bytes
@@ -38,23 +38,23 @@ class Entry(t.NamedTuple):
 
 
 class Leaf(t.NamedTuple):
-    """A page with entries. ``position`` is where ``data`` begins in the file."""
+    """A leaf page. ``position`` is the file offset of ``data``."""
 
     data: bytes
     position: int
 
 
 class Child(t.NamedTuple):
-    """A page below a branch, and its first key."""
+    """The page number and the first key of a branch page's child."""
 
     page: int
     first: bytes
 
 
 class Database:
-    """A file that does not change, such as a snapshot.
+    """A reader for a database file that does not change, such as a snapshot.
 
-    :raises DataError: it is not a database, or cannot be read.
+    :raises DataError: the file is not a bbolt database, or cannot be read.
     """
 
     def __init__(self, path: str) -> None:
@@ -77,13 +77,13 @@ class Database:
 
     @property
     def size(self) -> int:
-        """How many bytes the database takes on a member's disk."""
+        """The number of bytes that the database occupies on a member's disk, including free pages."""
         return self._pages * self._page_size
 
     def read(self, position: int, size: int) -> bytes:
-        """A part of the file.
+        """Read ``size`` bytes at the file offset ``position``.
 
-        :raises DataError: the file is shorter.
+        :raises DataError: the file is too short.
         """
         data = os.pread(self._file, size, position)
         if len(data) < size:
@@ -91,15 +91,15 @@ class Database:
         return data
 
     def entries(self, bucket: bytes, since: bytes = b"") -> t.Iterator[Entry]:
-        """The entries of a bucket, sorted by key, from a key on; none if there is no such bucket."""
+        """Yield the entries of a bucket in key order, starting at the key ``since``. A missing bucket is empty."""
         root, inline = self._bucket(bucket)
         found = self._entries_below(root, since) if root else _entries_of(inline) if inline is not None else iter(())
         yield from itertools.dropwhile(lambda entry: entry.key < since, found)
 
     def applied(self) -> tuple[int, int]:
-        """Up to which entry of the log it has all, and the revision of the last write.
+        """Return the raft index of the last applied entry (etcd's consistent index) and the revision of the last write.
 
-        :raises DataError: it is damaged.
+        :raises DataError: the database is damaged.
         """
         try:
             return self._applied()
@@ -108,7 +108,7 @@ class Database:
 
     def _applied(self) -> tuple[int, int]:
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
-        # The last write may have deleted a key, and its mark may be compacted.
+        # If the last write deleted a key, a compaction may have removed its tombstone.
         compacted = _revision_of(meta.get(b"scheduledCompactRev", b""))
         root, inline = self._bucket(b"key")
         leaf = self._last_leaf(root) if root else inline
@@ -117,7 +117,10 @@ class Database:
         return index, max([compacted, *map(_revision_of, keys[-1:])])
 
     def _bucket(self, name: bytes) -> tuple[int, Leaf | None]:
-        """The root of a bucket, or its only page, which is in its entry."""
+        """Return the root page number and the inline leaf of a bucket, or ``(0, None)`` if there is no such bucket.
+
+        The inline leaf is only valid if the root page number is 0.
+        """
         for entry in self._entries_below(self._root):
             if entry.key == name:
                 inline = Leaf(entry.value[_BUCKET.size :], entry.position + _BUCKET.size)
@@ -125,19 +128,23 @@ class Database:
         return 0, None
 
     def free(self) -> int:
-        """How many bytes of the file are on pages without content."""
+        """Return the number of bytes in unused pages."""
         roots = [_BUCKET.unpack_from(entry.value)[0] for entry in self._entries_below(self._root)]
         used = 2 + sum(size for root in (self._root, *filter(None, roots)) for _number, _kind, size in self._tree(root))
         return (self._pages - used) * self._page_size
 
     def _meta(self, position: int) -> tuple[int, ...]:
+        """Read the meta page at a file offset, and return the fields of ``_META``.
+
+        :raises DataError: the magic number or the format version is wrong.
+        """
         meta = _META.unpack(self.read(position + _PAGE.size, _META.size))
         if meta[:2] != (_MAGIC, _VERSION):
             raise DataError(f"{self._path} is not a database of etcd.")
         return meta
 
     def _tree(self, root: int) -> t.Iterator[tuple[int, int, int]]:
-        """Number, kind and size, in pages, of a page and of those below it, in the order of their keys."""
+        """Yield the page number, type and size in pages of ``root`` and of all its descendants, in key order."""
         kind, size = self._kind_and_size(root)
         yield root, kind, size
         if kind == _BRANCH:
@@ -145,19 +152,24 @@ class Database:
                 yield from self._tree(child.page)
 
     def _kind_and_size(self, page: int) -> tuple[int, int]:
+        """Return the type of a page (branch or leaf) and its size in pages.
+
+        :raises DataError: the page header is not valid.
+        """
         number, kind, _length, further = _PAGE.unpack(self.read(page * self._page_size, _PAGE.size))
         if number != page or kind not in (_BRANCH, _LEAF):
             raise DataError(f"{self._path} is damaged: page {page} is not valid.")
         return kind, 1 + further
 
     def _children(self, branch: int, size: int) -> list[Child]:
+        """Return the children of the branch page with the number ``branch``, which is ``size`` pages long."""
         data = self.read(branch * self._page_size, size * self._page_size)
         starts = range(_PAGE.size, _PAGE.size + _PAGE.unpack_from(data)[2] * _CHILD.size, _CHILD.size)
         children = ((start, *_CHILD.unpack_from(data, start)) for start in starts)
         return [Child(page, data[start + key : start + key + length]) for start, key, length, page in children]
 
     def _last_leaf(self, root: int) -> Leaf:
-        """The page with the highest keys."""
+        """Return the leaf page with the highest keys in the tree below ``root``."""
         kind, size = self._kind_and_size(root)
         while kind == _BRANCH:
             root = self._children(root, size)[-1].page
@@ -165,7 +177,7 @@ class Database:
         return Leaf(self.read(root * self._page_size, size * self._page_size), root * self._page_size)
 
     def _entries_below(self, root: int, since: bytes = b"") -> t.Iterator[Entry]:
-        """All entries of a tree, or those of the pages that have keys from one on."""
+        """Yield the entries of a tree in key order, skipping pages whose keys are all lower than ``since``."""
         kind, size = self._kind_and_size(root)
         if kind == _LEAF:
             position = root * self._page_size
@@ -178,10 +190,12 @@ class Database:
 
 
 def _revision_of(key: bytes) -> int:
+    """Return the main revision in a revision key of etcd, or 0 for an empty key."""
     return int.from_bytes(key[:8], "big")
 
 
 def _entries_of(leaf: Leaf) -> t.Iterator[Entry]:
+    """Yield the entries of a leaf page."""
     data, position = leaf
     length = _PAGE.unpack_from(data)[2]
     start = _PAGE.size

@@ -23,12 +23,13 @@ from .wal import frames, last_entry, segments
 from .wal_record import STATE, fields, message, number
 
 # A server reads its data once when it starts, and once more after it has received a snapshot. These allowances are far
-# more than that takes. Work beyond them is a loop.
+# more than that needs. A server that exceeds them is assumed to be in a loop.
 _BASE_CPU_SECONDS = 30.0
 _CPU_SECONDS_PER_MEGABYTE = 2.0
 _BASE_DISK_MEGABYTES = 100.0
 _DISK_PASSES = 10.0
-# Time in the run queue counts up to this multiple of the CPU time: on a busy machine, an idle server queues a lot, too.
+# Time in the run queue counts only up to this multiple of the CPU time, because on a busy machine even an idle server
+# spends a lot of time in the queue.
 _QUEUE_FACTOR = 3.0
 
 _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
@@ -55,7 +56,11 @@ def usage_of(pid: int) -> Usage:
 
 
 def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
-    """Return the work that a server's data can explain, as the sum of CPU seconds and megabytes."""
+    """Return a measure of a server's progress: the sum of CPU seconds, megabytes of disk I/O and megabytes received.
+
+    CPU time and disk I/O are capped at what the size of the data can explain, so that a server in a loop stops making
+    progress.
+    """
     megabytes = (stored_bytes + received_bytes) / 1e6
     computed = usage.cpu_seconds + min(usage.queued_seconds, _QUEUE_FACTOR * usage.cpu_seconds)
     return (
@@ -66,7 +71,7 @@ def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
 
 
 def stored_size(data_dir: str, wal_dir: str) -> int:
-    """Return the bytes of the databases and the WAL, without the last WAL file, which is preallocated."""
+    """Return the size in bytes of the databases and the WAL, without the last WAL file, which is preallocated."""
     snap = os.path.join(data_dir, "member", "snap")
     databases = [os.path.join(snap, name) for name in list_directory(snap) if name.endswith("db")]
     complete = [os.path.join(wal_dir, name) for name in sorted(list_directory(wal_dir)) if name.endswith(".wal")][:-1]
@@ -74,12 +79,13 @@ def stored_size(data_dir: str, wal_dir: str) -> int:
 
 
 def received_size(data_dir: str) -> int:
-    """Return the bytes that have arrived of a snapshot from the leader."""
+    """Return how many bytes of a snapshot have arrived from the leader so far, or 0 if no transfer has begun."""
     snap = os.path.join(data_dir, "member", "snap")
     return _size_of(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
 
 
 def _size_of(paths: t.Iterable[str]) -> int:
+    """Return the total size of the files in bytes, ignoring files that no longer exist."""
     size = 0
     for path in paths:
         with contextlib.suppress(OSError):  # etcd renames and removes these files
@@ -88,15 +94,16 @@ def _size_of(paths: t.Iterable[str]) -> int:
 
 
 def failed_to_publish(log: t.Iterable[str]) -> bool:
-    """Return whether a server has finished reading its data, and has then failed to join for several seconds."""
+    """Return whether the log lines show that a server has read its data, and then failed to join for some seconds."""
     return any(map(_PUBLISH_FAILED.search, log))
 
 
 def stuck_term(data: ObservedData) -> int:
-    """Return the raft term that a server has learned from others but stored no entry of, or 0 if there is none.
+    """Return the raft term that a server has learned from other members without storing any entry of it, or else 0.
 
-    Every leader begins its term with an entry. A server that ``failed_to_publish`` has had the time to get that entry,
-    or the beginning of a snapshot. A new member has no entry at all, and nothing that could contradict the leader.
+    Every leader begins its term with an entry. A server that ``failed_to_publish`` has had enough time to receive that
+    entry, or the beginning of a snapshot. The result is 0 for a new member, which has no entries that could contradict
+    the leader.
     """
     if not data.initialised or received_size(data.path):
         return 0
@@ -109,12 +116,12 @@ def stuck_term(data: ObservedData) -> int:
 
 
 def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
-    """Return whether healthy members work in the ``term`` that a server is stuck in."""
+    """Return whether a healthy member in ``others`` is in the raft ``term`` in which a server is stuck (0: none)."""
     return bool(term) and any(other.healthy and other.status and other.status.raft_term == term for other in others)
 
 
 def rejection_text(term: int, data_dir: str) -> str:
-    """Explain to the user what it means that a server is stuck in the leader's term."""
+    """Return the explanation for users of why a server is stuck in the leader's term."""
     return (
         f"it hears the leader of term {term}, but stores none of its entries. Either the leader cannot send a snapshot "
         "to its peer port, or its WAL contradicts the leader's because another member went back to an older state of "

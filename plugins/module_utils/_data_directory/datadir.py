@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Observe etcd's data directory, and move it aside."""
+"""Inspect etcd's data directory, move it aside, replace it with restored data, or delete it."""
 
 from __future__ import annotations
 
@@ -29,9 +29,10 @@ from .wal import entries, identity, last_entry, loadable_snapshots, segments, se
 from .wal_record import Fields, fields, message, number
 from .wal_tail import FORMER_API, is_whole_raft_snapshot
 
-# --- The members of a cluster as the data of one of them has them ---
+# --- Read the cluster's members from the data of one member ---
 #
-# A raft snapshot contains etcd 2's store as JSON, up to 3.7 with all members. Later changes are in the log.
+# A raft snapshot contains the v2 store as JSON. Up to etcd 3.7, that store lists all members. Later membership changes
+# are in the WAL.
 
 _ADD, _REMOVE = 0, 1
 _RAFT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap\Z")
@@ -39,9 +40,13 @@ Node = t.Dict[str, t.Any]
 
 
 def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
-    """Raft index and path of the newest raft snapshot that etcd would load, 0 and an empty path if there is none.
+    """Return the raft index and path of the newest raft snapshot that etcd would load, or ``(0, "")`` if there is none.
 
-    A server that was killed while it took one may have left a file that is incomplete, or that the log does not record.
+    A server that was killed while it took a raft snapshot may have left a file that is incomplete, or that the WAL does
+    not record. Such files are skipped.
+
+    :param path: the data directory.
+    :param wal: the WAL directory.
     """
     directory = os.path.join(path, "member", "snap")
     for name in reversed(names_in(directory)):
@@ -55,9 +60,9 @@ def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
 
 
 def store_of(snapshot: str) -> Node:
-    """The root of etcd 2's store in a raft snapshot.
+    """Return the root node of the v2 store in a raft snapshot file.
 
-    :raises DataError: it is not a valid snapshot.
+    :raises DataError: the file is not a valid raft snapshot.
     """
     content = read_pinned(snapshot)
     try:
@@ -69,7 +74,12 @@ def store_of(snapshot: str) -> Node:
 
 
 def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
-    """The peer URLs of all members by ID, from a snapshot (empty if there is none) and the log after its index."""
+    """Return the peer URLs of all members by member ID, from a raft snapshot and the membership changes after it.
+
+    :param snapshot: the path of the raft snapshot, or an empty string if there is none.
+    :param wal: the WAL directory.
+    :param begin: the raft index of the raft snapshot.
+    """
     members: dict[str, tuple[str, ...]] = {}
     if snapshot:
         with contextlib.suppress(AttributeError, DataError, KeyError, TypeError, ValueError):
@@ -80,15 +90,17 @@ def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]
             continue
         with contextlib.suppress(ValueError):
             urls = json.loads(context).get("peerURLs")
-            members.update({member_id: tuple(urls)} if urls else {})  # a promotion has none
+            members.update({member_id: tuple(urls)} if urls else {})  # a promotion has no URLs
     return members
 
 
 def forgotten_promotion(path: str, wal: str, begin: int) -> int:
-    """The raft index of the last promotion after ``begin`` that the database in ``path`` does not have, 0 if none.
+    """Return the raft index of the last learner promotion that is in the WAL but not in the database, or else 0.
 
-    etcd 3.5.1 to 3.5.19 did not write it there. 3.6 reads the members from the database, and corrects them only by a
-    raft snapshot.
+    Only WAL entries after the index ``begin`` count. ``path`` is the data directory.
+
+    etcd 3.5.1 to 3.5.19 did not write promotions to the database. etcd 3.6 reads the members from the database, and
+    corrects them only from a raft snapshot.
     """
     promotions = {
         member_id: index
@@ -99,13 +111,13 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
         return 0
     try:
         learners = {one for one, member in members_in(path).items() if member.get("isLearner")}
-    except (DataError, IndexError, ValueError, struct.error):  # a server is writing to it
+    except (DataError, IndexError, ValueError, struct.error):  # a running server is writing to the database
         learners = set(promotions)
     return max((index for member_id, index in promotions.items() if member_id in learners), default=0)
 
 
 def members_in(path: str) -> dict[str, dict[str, t.Any]]:
-    """The members in a database by ID, as etcd describes them. ``path`` is that of the data."""
+    """Return etcd's JSON record of each member by member ID, from the database in the data directory ``path``."""
     database_path = os.path.join(path, "member", "snap", "db")
     with changing(database_path, "read", DataError):
         os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
@@ -114,9 +126,13 @@ def members_in(path: str) -> dict[str, dict[str, t.Any]]:
 
 
 def known_members(path: str) -> dict[str, str]:
-    """The members that a cluster has, or had before it was restored, by name, with a peer URL of each."""
+    """Return one peer URL by member name for the current members and for the members from before a restore.
+
+    ``path`` is the data directory. Its fence record and its database are read.
+    """
     members = dict(read_record(path).members)
-    with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # there is none, or it changes
+    # the database is missing or changing
+    with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):
         members.update(
             {member["name"]: member["peerURLs"][0] for member in members_in(path).values() if "name" in member}
         )
@@ -124,13 +140,14 @@ def known_members(path: str) -> dict[str, str]:
 
 
 def _stored(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
+    """Yield the ID and the peer URLs of each member in the v2 store with this root node."""
     for name, node in root["Children"]["0"]["Children"]["members"]["Children"].items():
         attributes = json.loads(node["Children"]["raftAttributes"]["Value"])
         yield name.lstrip("0"), tuple(attributes["peerURLs"])
 
 
 def _changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
-    """Raft index, kind, member and context of each change of the membership after an index."""
+    """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``."""
     for entry in map(fields, entries(segments_after(wal, begin))):
         index = number(entry.get(3))
         if number(entry.get(1)) and index > begin:
@@ -138,15 +155,15 @@ def _changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
             yield index, number(change.get(2)), format(number(change.get(3)), "x"), message(change, 4) or b"{}"
 
 
-# --- Find in a server's log that its data is damaged or outdated ---
+# --- Recognize damaged or outdated data from a server's log messages ---
 
-# What etcd 3.4 to 3.7, raft and bbolt report before they exit. Another member has what is missing.
+# The messages that etcd 3.4 to 3.7, raft and bbolt log before they exit. Another member has the missing data.
 _TEXTS = (
-    # raft: the log ends before entries that the member has acknowledged, as after a machine went back to a snapshot
+    # raft: the WAL ends before entries that the member has acknowledged, for example after a reset to a disk image
     r"(?:tocommit|applied)\(\d+\) is out of range \[",
     r"state\.commit \d+ is out of range \[",
     r"entry \d+ conflict with committed entry",
-    # the log, and the database of a snapshot that it names
+    # the WAL, and the database of a raft snapshot that the WAL refers to
     r"walp?b?: (?:crc mismatch|file not found|snapshot not found|snapshot mismatch|conflicting metadata found)",
     r"wal: (?:slice bounds out of range|file sequence numbers)",
     r"max entry size limit exceeded",
@@ -158,19 +175,19 @@ _TEXTS = (
     r"unexpected \w+ address 0x",
     r"failed to unmarshal mvccpb\.KeyValue",
     r"put'? with (?:an )?unexpected smaller revision",
-    # what the setting initial-corrupt-check finds
+    # the check that the setting initial-corrupt-check enables
     r"found data inconsistency with peers",
 )
 _DAMAGE = re.compile("|".join(_TEXTS))
 
 
 def damage(lines: t.Iterable[str]) -> str:
-    """The last report of damaged or outdated data; empty if there is none."""
+    """Return the last error text in the log lines that indicates damaged or outdated data, or an empty string."""
     matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
     return matches[-1].group() if matches else ""
 
 
-# --- Observe etcd's data directory, and move it aside ---
+# --- Inspect, move and delete the data directory ---
 
 _ASIDE = ".aside-"
 _BESIDE = "restored"
@@ -182,10 +199,13 @@ _UNCONFIGURED = "8e9e05c52164694d"
 def observe(
     path: str, *, wal_path: str | None = None, last_index: bool = False, v2_requests: bool = False
 ) -> ObservedData:
-    """Observe the data in ``path``, with the WAL in ``wal_path`` or by default in ``member/wal``.
+    """Return the state of the data directory ``path``, whose WAL is in ``wal_path`` or by default in ``member/wal``.
 
-    ``last_index`` reads the end of the log and the members, ``v2_requests`` the newest snapshot and the log after it.
-    Unreadable data counts as ``initialised`` and has a ``problem``, as it must not be treated as empty.
+    Unreadable data is reported as ``initialised`` with a ``problem``, because it must not be treated as empty.
+
+    :param last_index: also read the term and index of the last WAL entry, and the peer URLs of the members.
+    :param v2_requests: also search the newest raft snapshot and the WAL after it for use of the v2 API, and for a
+        promotion that the database lacks.
     """
     wal = wal_path or os.path.join(path, "member", "wal")
     try:
@@ -219,7 +239,7 @@ def observe(
 
 
 def is_held(path: str) -> bool:
-    """Whether a process has the data open. etcd locks its database."""
+    """Return whether a process holds the lock on the database in a data directory, as a running etcd does."""
     try:
         with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
             fcntl.flock(database, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -229,12 +249,12 @@ def is_held(path: str) -> bool:
 
 
 def move_aside(path: str, *, now: float) -> str | None:
-    """Rename a directory to ``PATH.aside-YYYYmmddTHHMMSSZ``. Returns the new path, or ``None`` if there was no data.
+    """Rename a directory to ``PATH.aside-YYYYmmddTHHMMSSZ``. Return the new path, or ``None`` if there was no data.
 
-    The content of a mount point or symbolic link moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, to stay on the
-    same disk. ``observe`` ignores that directory.
+    If ``path`` is a mount point or a symbolic link, its content moves into ``PATH/.aside-YYYYmmddTHHMMSSZ`` instead, so
+    that the data stays on the same disk. ``observe`` ignores that directory.
 
-    :raises DataError: it cannot be moved. Nothing is ever deleted.
+    :raises DataError: the directory cannot be moved. Nothing is ever deleted.
     """
     stamp = time.strftime(_STAMP, time.gmtime(now))
     path = path.rstrip("/") or "/"
@@ -262,13 +282,18 @@ def move_aside(path: str, *, now: float) -> str | None:
 
 
 def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
+    """Move the named files and directories from one directory to another."""
     with pinned_directory(source_path) as source, pinned_directory(target_path) as target:
         for name in names:
             os.rename(os.path.join(source, name), os.path.join(target, name))
 
 
 def beside(path: str) -> str:
-    """Where new data for a directory is prepared: on the same disk, so that it can be moved in at once."""
+    """Return the path of the staging directory in which a restore prepares the new content of ``path``.
+
+    The staging directory is on the same file system, so that a rename moves the data into place. It is next to
+    ``path``, or inside ``path`` if that is a mount point or a symbolic link.
+    """
     path = path.rstrip("/") or "/"
     if os.path.islink(path) or os.path.ismount(path):
         return os.path.join(path, f"{_ASIDE}{_BESIDE}")
@@ -276,14 +301,14 @@ def beside(path: str) -> str:
 
 
 def is_prepared(path: str) -> bool:
-    """Whether this is data that is not in its place yet, see ``beside``."""
+    """Return whether ``path`` is named like a restore's staging directory, see ``beside``."""
     return path.endswith(f"{_ASIDE}{_BESIDE}")
 
 
 def move_in(path: str) -> None:
-    """Move the data that was prepared beside a directory into its place, which must be free.
+    """Move the data in the staging directory of ``path`` to ``path``, which must be missing or empty.
 
-    :raises DataError: it cannot be moved.
+    :raises DataError: the data cannot be moved.
     """
     prepared = beside(path)
     parent_path, name = os.path.split(path.rstrip("/"))
@@ -298,9 +323,12 @@ def move_in(path: str) -> None:
 
 
 def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None:
-    """Note when this data was restored: after an interrupted restore, it is preferred to the former data of others.
+    """Write the restore note, with the current time, into the data directory ``path``.
 
-    With the IDs that the cluster had before, it still knows its backups. ``more`` are further fields of ``Restored``.
+    After an interrupted restore, data with this note is preferred to the previous data of other members.
+
+    :param former_ids: the previous IDs of the cluster, by which the cluster still recognizes its backups.
+    :param more: the remaining fields of ``Restored``.
     """
     text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
     with pinned_directory(path) as directory:
@@ -308,7 +336,11 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
 
 
 def _former_ids(path: str, restored_at: int) -> tuple[str, ...]:
-    """The IDs of a cluster that a released version has restored, from the data that was moved aside for that."""
+    """Return the previous IDs of a restored cluster, read from the data that the restore moved aside.
+
+    Early releases did not write these IDs into the restore note. The result is empty if ``restored_at`` is 0, or if no
+    such data can be read.
+    """
     since = time.strftime(_STAMP, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
         directory, beginning = os.path.split(prefix)
@@ -321,6 +353,7 @@ def _former_ids(path: str, restored_at: int) -> tuple[str, ...]:
 
 
 def _state(path: str, wal: str) -> str:
+    """Classify a data directory as ``initialised`` (it has a WAL file), ``absent``, ``empty`` or ``incomplete``."""
     # etcd uses the same criterion.
     if any(name.endswith(".wal") for name in names_in(wal)):
         return "initialised"
@@ -334,14 +367,17 @@ def _state(path: str, wal: str) -> str:
 
 
 def _content(path: str) -> list[str]:
+    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
     return [name for name in names_in(path) if name != "lost+found" and not name.startswith(_ASIDE)]
 
 
 def delete(path: str) -> None:
-    """Delete a directory with its content. Of a mount point or symbolic link, only the content is deleted, without data
-    that was moved aside earlier.
+    """Delete a directory with its content, if the directory exists.
 
-    :raises DataError: it cannot be deleted.
+    If ``path`` is a mount point or a symbolic link, only the content is deleted, and data that was moved aside into it
+    stays.
+
+    :raises DataError: the directory cannot be deleted.
     """
     path = path.rstrip("/") or "/"
     if not os.path.lexists(path):
@@ -357,6 +393,7 @@ def delete(path: str) -> None:
 
 
 def _unused(path: str) -> str:
+    """Return ``path`` if it does not exist, and otherwise the first free path of ``PATH-2``, ``PATH-3`` and so on."""
     number, candidate = 1, path
     while os.path.lexists(candidate):
         number += 1
@@ -365,29 +402,33 @@ def _unused(path: str) -> str:
 
 
 def _unreadable(error: OSError) -> str:
+    """Return the message for a file that cannot be read."""
     return f"{error.filename} cannot be read: {error.strerror}."
 
 
-# --- requests of etcd 2's API ---
+# --- Requests of the v2 API ---
 #
-# Up to 3.5, members publish themselves and the cluster's version by requests of that API, which the log contains
-# unchanged: their first fields are ID, method and path. 3.6 rejects all others (v2ToV3Request), and 3.7 cannot parse
-# any (applyEntryNormal). Both read the log after the newest snapshot.
+# Up to etcd 3.5, members publish their attributes and the cluster version with v2 requests. The WAL contains these
+# requests unchanged, and their first fields are ID, method and path. etcd 3.6 rejects all other v2 requests
+# (v2ToV3Request), and etcd 3.7 cannot parse any (applyEntryNormal). Both read the WAL after the newest raft snapshot.
 
 _V2_READS = frozenset({b"GET", b"QGET", b"SYNC"})
 _V2_METHODS = _V2_READS | {b"PUT", b"POST", b"DELETE"}
 _V2_ITS_OWN = re.compile(rb"/0/members/[0-9a-fA-F]{1,16}/attributes|/0/version\Z")
-# etcd does not count hidden keys, such as those of a discovery registry (/1/_etcd/registry).
+# etcd does not count hidden keys, such as the keys of a discovery service (/1/_etcd/registry).
 _HIDDEN = "_"
 _V2_HIDDEN = re.compile(rb"/1/_")
-# Fields of an InternalRaftRequest that etcd writes by itself: ID, request of etcd 2's API, alarm (even reading alarms
-# writes an entry), header, and information about versions and members.
+# The fields of an InternalRaftRequest that etcd writes without a client's request: ID, v2 request, alarm (even reading
+# the alarms writes an entry), header, and information about versions and members.
 _ITS_OWN_FIELDS = frozenset({1, 2, 10, 100, 1300, 1301, 1302})
 _V2_ITS_TREE, _V2_AUTH_TREE = "0", "2"
 
 
 def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> ObservedData:
-    """Add what there is of etcd 2's API in a snapshot, and in the log after its index."""
+    """Return ``data`` with its ``v2_*`` fields set from a raft snapshot and the WAL entries after it.
+
+    ``snapshot`` is the path of the raft snapshot, or an empty string. ``begin`` is its raft index.
+    """
     last, reads, writes = 0, False, False
     for index, request in _v2_entries(data.wal_path, begin):
         last = index
@@ -401,20 +442,20 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
 
 
 def _has_requests(wal: str) -> bool:
-    """Whether a client has ever written: the log contains more than a new cluster writes by itself."""
+    """Return whether the cluster was ever used: the WAL has more entries than a new single member writes by itself."""
     changes = 0
     for entry in map(fields, entries(segments(wal))):
         if number(entry.get(1)):
-            changes += 1  # of the membership; the first one adds the member itself
+            changes += 1  # a membership change; the first change adds the member itself
         elif not _is_its_own(fields(message(entry, 4))):
             return True
     return changes > 1
 
 
 def _is_its_own(request: Fields) -> bool:
-    """Whether etcd writes such requests by itself, to publish a member or the cluster's version.
+    """Return whether etcd writes such a request by itself, for example to publish a member or the cluster version.
 
-    Also true for reads, as health checks of 3.4 are logged.
+    Reads of the v2 API count too, because the health checks of etcd 3.4 write them to the WAL.
     """
     inner = message(request, 2)
     if inner in _V2_READS:
@@ -427,7 +468,7 @@ def _is_its_own(request: Fields) -> bool:
 
 
 def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
-    """Requests of etcd 2's API after an index, both plain ones and those wrapped in a request of etcd 3's."""
+    """Yield the raft index and fields of each v2 request after the index ``begin``, even if a v3 request wraps it."""
     for entry in map(fields, filter(FORMER_API.search, entries(segments_after(wal, begin)))):
         index = number(entry.get(3))
         if index > begin and not number(entry.get(1)):
@@ -439,9 +480,9 @@ def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
 
 
 def _has_v2_keys(path: str) -> bool:
-    """Whether a snapshot contains keys of etcd 2's API, by the same rules as etcd's ``IsMetaStoreOnly``.
+    """Return whether a raft snapshot file contains v2 keys, by the same rules as etcd's ``IsMetaStoreOnly``.
 
-    :raises DataError: it is not a valid snapshot.
+    :raises DataError: the file is not a valid raft snapshot.
     """
     root = store_of(path)
     try:
@@ -457,6 +498,6 @@ def _has_v2_keys(path: str) -> bool:
 
 
 def _v2_children(node: dict[str, t.Any]) -> dict[str, dict[str, t.Any]]:
-    """The nodes below this one by their names, without hidden ones."""
+    """Return the children of a v2 store node by name, without hidden nodes."""
     children = node.get("Children") or {}
     return {name: child for name, child in children.items() if not name.startswith(_HIDDEN)}

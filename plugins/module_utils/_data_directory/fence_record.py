@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep track of the members that a cluster had before it was restored, which fencing has to ask.
+"""Record the members that a cluster had before it was restored, because fencing has to query those members.
 
-A restore notes these members in the data of the restored members. Runs copy the record to members that join later, and
-drop the members that the user names in ``etcd_remove_members``. The file ``DATA/fencing.json`` has the result, and
-takes precedence over the note of the restore.
+A restore writes these members into the restore note of each restored member. Later runs copy the record to members that
+join, and drop the members that the user names in ``etcd_remove_members``. The result is stored in
+``DATA/fencing.json``, which takes precedence over the restore note.
 """
 
 from __future__ import annotations
@@ -29,7 +29,12 @@ PEER_URL = re.compile(r"https?://(?:[\w.-]+|\[[0-9a-fA-F:.]+\]):\d{1,5}/?", re.A
 
 
 def read_record(data_dir: str) -> FenceRecord:
-    """Read the record of a member. The service user can write both files, so invalid entries are dropped."""
+    """Read a member's fence record from ``fencing.json``, or else from the restore note.
+
+    Without either, it is empty.
+
+    The service user can write both files, so invalid entries are dropped.
+    """
     note = restored(data_dir)
     record = FenceRecord(dict(note.members), note.former_ids)
     with contextlib.suppress(OSError, ValueError, TypeError, AttributeError, RecursionError):
@@ -41,7 +46,7 @@ def read_record(data_dir: str) -> FenceRecord:
 
 
 def write_record(data_dir: str, record: FenceRecord) -> None:
-    """Replace the record of a member.
+    """Write a member's fence record to ``fencing.json`` atomically.
 
     :raises OSError: the file cannot be written.
     """

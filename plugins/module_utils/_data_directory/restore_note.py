@@ -20,10 +20,12 @@ _ID = re.compile(r"\w+", re.ASCII)
 
 
 class Restored(t.NamedTuple):
-    """The note in restored data. Early releases noted only the time, in seconds since the epoch.
+    """The content of a restore note. Early releases wrote only ``time``.
 
-    ``former_ids`` are the IDs that the cluster had before, and ``end`` is the last entry that it has of the former log,
-    by term and index. ``members`` are those that it had, by name, with a peer URL of each.
+    * ``time``: when the data was restored, in seconds since the epoch; 0 if it was not restored.
+    * ``former_ids``: the previous IDs of the cluster.
+    * ``end``: the term and index of the last entry of the previous WAL that the restored data includes.
+    * ``members``: one peer URL for each previous member, by name.
     """
 
     time: int = 0
@@ -33,9 +35,10 @@ class Restored(t.NamedTuple):
 
 
 def restored(data_dir: str) -> Restored:
-    """Read the note in a data directory. It is empty if the data was not restored, or if the note is not valid.
+    """Read the restore note in a data directory. Return an empty note if the file is missing or not valid.
 
-    The service user can write the note, and its IDs become part of file names and of restic's tags.
+    The content is validated because the service user can write the note, and its IDs become part of file names and of
+    restic tags.
     """
     with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
         moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_RESTORED_BYTES).decode().splitlines()

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The revisions of keys in a database or a snapshot, sorted by key.
+"""Read the revisions of keys from a database or a snapshot, and sort them by key.
 
-etcd stores one entry for each write, sorted by revision, until a compaction removes it.
+etcd stores one entry for each write, in revision order, until a compaction removes the entry.
 """
 
 from __future__ import annotations
@@ -19,18 +19,20 @@ import typing as t
 from .bolt import Database
 
 _BUCKET = b"key"
-_MARKED = 18  # bytes of a revision that deletes a key; others lack the mark at the end
-_KEY, _VERSION, _VALUE, _LEASE = 0x0A, 0x20, 0x2A, 0x30  # field numbers with their types
+_MARKED = 18  # a tombstone's revision key has one more byte than other revision keys
+_KEY, _VERSION, _VALUE, _LEASE = 0x0A, 0x20, 0x2A, 0x30  # protobuf tags: field number and wire type
 _BYTES = 2
-# How many revisions are sorted in memory, and how many of those on disk are read at once.
+# How many revisions are sorted in memory at once, and how many are read back from a temporary file at once.
 _SORTED, _READ = 50_000, 500
 
 
 class KeyRevision(t.NamedTuple):
-    """One write of a key. Their order is that of keys, and then of time.
+    """One write of a key. Instances sort by key, and then by revision.
 
-    ``sub`` is the place within the transaction. ``position`` and ``size`` are those of the value in the file.
-    ``stored`` is how many bytes the entry has. ``version`` is how often the key was written since it was created.
+    * ``sub``: the position of the write within its transaction.
+    * ``version``: how often the key was written since it was created.
+    * ``position``, ``size``: the file offset and the size in bytes of the value.
+    * ``stored``: the size in bytes of the whole database entry.
     """
 
     key: bytes
@@ -45,9 +47,9 @@ class KeyRevision(t.NamedTuple):
 
 
 def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: int = 0) -> t.Iterator[KeyRevision]:
-    """All revisions of the keys that begin with one of ``prefixes``, from one on, sorted by revision.
+    """Yield the writes of all keys that begin with one of ``prefixes``, in order, starting at the revision ``since``.
 
-    A restore may leave an entry without a key, which only raises the revision.
+    Entries without a key are skipped. A restore may write such an entry to raise the revision.
     """
     for name, data, position in database.entries(_BUCKET, since.to_bytes(8, "big") if since else b""):
         key, version, lease, start, size = _decoded(data)
@@ -58,9 +60,9 @@ def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: i
 
 
 def _decoded(data: bytes) -> tuple[bytes, int, int, int, int]:
-    """Key, version, lease, and position and size of the value in a ``KeyValue`` of etcd's API.
+    """Decode a ``KeyValue`` message of etcd's API into key, version, lease, offset of the value and size of the value.
 
-    There is one for each write, so this takes no detour through functions or dictionaries.
+    This runs once for each write in the database, so it avoids the overhead of the general protobuf decoder.
     """
     key, version, lease, start, size = b"", 0, 0, 0, 0
     at, end = 0, len(data)
@@ -89,7 +91,7 @@ def _decoded(data: bytes) -> tuple[bytes, int, int, int, int]:
 
 
 def by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
-    """Sort any number of revisions in bounded memory: most are in temporary files meanwhile."""
+    """Yield the revisions sorted by key. Temporary files keep the memory use bounded for any number of revisions."""
     remaining = map(tuple, unsorted)  # Python sorts and writes plain tuples much faster
     with contextlib.ExitStack() as stack:
         parts: list[t.Iterable[tuple[t.Any, ...]]] = []
@@ -106,12 +108,13 @@ def by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
 
 
 def _read(file: t.IO[bytes], sizes: t.Iterable[int]) -> t.Iterator[tuple[t.Any, ...]]:
+    """Yield the tuples in a temporary file that consists of marshalled blocks with these sizes in bytes."""
     for size in sizes:
         yield from marshal.loads(file.read(size))  # noqa: S302 - written above
 
 
 def newest(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
-    """The last revision of each key that exists, from revisions sorted by key."""
+    """Yield the last revision of each key, and omit deleted keys. The input must be sorted by key."""
     for _key, of_key in itertools.groupby(sorted_revisions, key=lambda revision: revision.key):
         last = max(of_key)
         if not last.deleted:

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read etcd's write-ahead log, and complete a copy of it.
+"""Read etcd's write-ahead log (WAL), and mark the entries in a copy of a WAL as committed.
 
-A log (``member/wal/SEQUENCE-INDEX.wal``) is a sequence of records, see ``wal_record``. Files are preallocated, so they
-end with zeros. Every file begins with a checksum record and a metadata record, which has the IDs of member and cluster.
+A WAL file (``member/wal/SEQUENCE-INDEX.wal``) is a sequence of records, see ``wal_record``. The files are preallocated,
+so they end with zeros. Every file begins with a checksum record and a metadata record, which holds the member ID and
+the cluster ID.
 """
 
 from __future__ import annotations
@@ -37,21 +38,21 @@ from .wal_record import (
     sizes_of,
 )
 
-_HEAD = 512  # bytes of a record to read: all fields except an entry's data
-_UNSYNCED = 16 << 20  # bytes at the end of a log that may not have reached the disk when the machine stopped
+_HEAD = 512  # enough for all fields of a record except an entry's data
+_UNSYNCED = 16 << 20  # this much of the end of a WAL may not have reached the disk when the machine stopped
 
 _BLOCK = 1 << 20
 _LENGTH = struct.Struct("<Q")
-_TYPE = 9  # where a frame has the type of its record, which begins with it
+_TYPE = 9  # the record type follows the 8 bytes of the frame length and a protobuf tag
 
 
 def segments(wal: str) -> list[str]:
-    """The files of the log in order; none if there is no log."""
+    """Return the paths of the WAL files in the directory ``wal`` in order, or an empty list if there are none."""
     return [os.path.join(wal, name) for name in names_in(wal) if name.endswith(".wal")]
 
 
 def segments_after(wal: str, index: int) -> list[str]:
-    """The files with the entries after an index. Each file has its first index in its name."""
+    """Return the paths of the WAL files that can hold entries after a raft index, judging by the file names."""
     all_segments = segments(wal)
     starts = [re.search(r"-([0-9a-f]{16})\.wal\Z", name) for name in all_segments]
     first = [position for position, start in enumerate(starts) if start and int(start.group(1), 16) <= index + 1]
@@ -59,7 +60,10 @@ def segments_after(wal: str, index: int) -> list[str]:
 
 
 def identity(wal: str) -> tuple[str, str]:
-    """Member and cluster ID from the first file, whose checksum is verified."""
+    """Return the hexadecimal member ID and cluster ID from the first WAL file.
+
+    :raises DataError: a WAL file is empty, or the first file has no metadata record with a valid checksum.
+    """
     log_segments = segments(wal)
     for segment in log_segments:
         if os.path.getsize(segment) == 0:
@@ -76,10 +80,12 @@ def identity(wal: str) -> tuple[str, str]:
 
 
 def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
-    """Term and raft index at the end of the log. It is that of the last entry, which replaces earlier ones from there
-    on, or of a newer snapshot.
+    """Return the term and raft index at the end of the WAL, or ``(0, 0)`` if the WAL has neither entry nor snapshot.
 
-    Only reads the newest file that has an entry. ``end`` is that of the last file, if its rest is not valid.
+    The end is the last written entry, which replaces all earlier entries from its index on, or a later raft snapshot
+    with a higher index. Files before the newest file with an entry are not read.
+
+    :param end: the offset at which the valid part of the last file ends, if the rest of the file must be ignored.
     """
     marks: list[tuple[int, int]] = []
     for segment in reversed(segments(wal)):
@@ -94,9 +100,10 @@ def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
 
 
 def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
-    """Term and index of the raft snapshots from an index on that etcd would load, if their files are whole.
+    """Return the term and index of the raft snapshots that etcd would load, provided that their files are complete.
 
-    The log records them, and their index was committed.
+    etcd loads a raft snapshot only if the WAL records it and its index is committed. Only the WAL files with entries
+    after ``index`` are searched.
     """
     after = segments_after(wal, index)
     states = (record for segment in reversed(after) for record in _backwards(segment) if record.get(1) == STATE)
@@ -107,12 +114,12 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
 
 
 def complete(wal: str) -> int:
-    """Mark all entries of a copied log as committed, and append one without content. Returns the index before it.
+    """Mark all entries of a copied WAL as committed, and append an empty entry. Return the index before that entry.
 
-    A member without the others does not know whether its last entries were committed. If they were acknowledged, they
-    must count. If not, etcd allows that they do.
+    Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
+    applied, and etcd's guarantees allow unacknowledged entries to be applied too.
 
-    :raises DataError: the log has no entries that could be read.
+    :raises DataError: the WAL has no readable entries.
     """
     path = segments(wal)[-1]
     end, checksum, state = _end_of(path)
@@ -124,14 +131,14 @@ def complete(wal: str) -> int:
     with open(path, "r+b", opener=open_pinned) as stream:
         stream.seek(end)
         stream.write(frame(ENTRY, empty, checksum) + frame(STATE, data, crc32c(empty, checksum)))
-        stream.write(bytes(8))  # they mark the end
+        stream.write(bytes(8))  # zeros mark the end of the WAL
     return index
 
 
 def _end_of(path: str) -> tuple[int, int, Fields]:
-    """Where the valid part of a file ends, its checksum there, and the newest raft state.
+    """Return the offset at which the valid records of a WAL file end, the checksum there, and the last raft hard state.
 
-    Only the last part of the file can be incomplete, so only that is verified.
+    Only the last part of the file can be incomplete, so checksums are only verified there.
     """
     starts = _starts(path)
     end, checksum, state = 0, 0, t.cast("Fields", {})
@@ -157,19 +164,22 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
 
 
 def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
-    """The records of one file, or those of a type, without an incomplete last one. Long ones are cut off."""
+    """Yield the decoded records of a WAL file, or only the records of the type ``kind``.
+
+    An incomplete last record is omitted. Only the first ``_HEAD`` bytes of each record are read.
+    """
     with open(path, "rb", opener=open_pinned) as stream:
         for start in _starts(path, kind):
             yield _read_record(stream, start, _HEAD)[0]
 
 
 def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
-    """The entries in these files of a log, each as a protobuf message. Long ones are cut off."""
+    """Yield the raft entries in these WAL files as encoded protobuf messages. Long entries are truncated."""
     return (message(record, 3) for path in files for record in frames(path, ENTRY))
 
 
 def _backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
-    """``frames`` before ``end``, the last one first."""
+    """Yield the records of a WAL file like ``frames``, but last first, and only those before the offset ``end``."""
     starts = _starts(path)
     with open(path, "rb", opener=open_pinned) as stream:
         for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
@@ -177,14 +187,17 @@ def _backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
 
 
 def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tuple[Fields, int]:
-    """The record whose frame starts there, from its first ``most`` bytes, and where it ends."""
+    """Decode at most ``most`` bytes of the record at the offset ``start``. Return its fields and its end offset."""
     stream.seek(start)
     size, padding = sizes_of(int.from_bytes(stream.read(8), "little"))
     return fields(stream.read(size if most is None else min(size, most))), start + 8 + size + padding
 
 
 def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
-    """Where each frame starts, or those of a type. A file may have a million, so this only looks at their heads."""
+    """Return the offset of each complete frame in a WAL file, or only of the frames with records of the type ``kind``.
+
+    A file may have a million frames, so the records are not decoded.
+    """
     starts = array.array("Q")
     with open(path, "rb", opener=open_pinned) as stream:
         whole = os.fstat(stream.fileno()).st_size
@@ -195,7 +208,7 @@ def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
                 stream.seek(at)
                 begin, block = at, stream.read(_BLOCK)
                 if len(block) <= _TYPE:
-                    break  # shortened meanwhile
+                    break  # the file was truncated in the meantime
             size, padding = sizes_of(_LENGTH.unpack_from(block, at - begin)[0])
             end = at + 8 + size + padding
             if not size or end > whole:

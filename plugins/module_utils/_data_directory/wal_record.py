@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The records of etcd's write-ahead log.
+"""Encode and decode the records of etcd's write-ahead log (WAL).
 
-A log is a sequence of frames: a length of eight bytes, little-endian, and a protobuf record with type, checksum and
-data. The lower 56 bits of the length are the size of the record. If the top bit is set, bits 56 to 58 are the number of
-padding bytes after it. A length of zero marks the end. Checksums (CRC-32C) continue that of the record before.
+A WAL is a sequence of frames. Each frame has a little-endian length field of eight bytes, followed by a protobuf record
+with type, checksum and data. The lower 56 bits of the length field are the size of the record. If the top bit is set,
+bits 56 to 58 are the number of padding bytes after the record. A length of zero marks the end. Each record's checksum
+(CRC-32C) continues the checksum of the previous record.
 
-The program that archives logs on hosts imports this, so it only needs the standard library.
+The host tool imports this module, so it may only use the standard library.
 """
 
 from __future__ import annotations
@@ -24,12 +25,15 @@ Fields = t.Dict[int, t.Union[int, bytes]]
 
 
 def sizes_of(length: int) -> tuple[int, int]:
-    """Of a record and its padding, from the length of its frame."""
+    """Return the size of a record and the size of its padding in bytes, given the length field of its frame."""
     return length & ((1 << 56) - 1), (length >> 56) & 7 if length >> 63 else 0
 
 
 def frame(kind: int, data: bytes, before: int) -> bytes:
-    """A record after one whose checksum is ``before``. One of the type ``CHECKSUM`` has that itself, and no data."""
+    """Build the frame for a record of the type ``kind`` that follows a record with the checksum ``before``.
+
+    A ``CHECKSUM`` record has no data, and repeats the checksum ``before``.
+    """
     checksum = before if kind == CHECKSUM else crc32c(data, before)
     record = encoded({1: kind, 2: checksum, 3: data} if data else {1: kind, 2: checksum})
     padding = -len(record) % 8
@@ -38,7 +42,7 @@ def frame(kind: int, data: bytes, before: int) -> bytes:
 
 
 def encoded(message: t.Mapping[int, int | bytes]) -> bytes:
-    """A protobuf message, from its varints and byte strings by field number."""
+    """Encode a protobuf message from its varints and byte strings by field number."""
     parts = []
     for field, value in message.items():
         if isinstance(value, int):
@@ -49,10 +53,10 @@ def encoded(message: t.Mapping[int, int | bytes]) -> bytes:
 
 
 def bridge(before: int, after: int) -> bytes:
-    """A record without a meaning that takes the checksum from ``before`` to ``after``.
+    """Build a filler frame that changes the running checksum from ``before`` to ``after``.
 
-    So parts of a log fit together although there was something else between them. It is an entry without an index,
-    which etcd skips, and its last four bytes are chosen.
+    The filler joins two parts of a WAL whose original records in between were removed. It holds an entry without an
+    index, which etcd skips. The last four bytes of the entry are computed to produce the checksum ``after``.
     """
     text = encoded({1: 0, 2: 0, 3: 0, 4: bytes(4)})[:-4]
     state = after ^ 0xFFFFFFFF
@@ -64,18 +68,21 @@ def bridge(before: int, after: int) -> bytes:
 
 
 def fields(data: bytes) -> Fields:
-    """The varints and byte strings of a protobuf message by field number. The last one may be truncated."""
+    """Decode the varints and byte strings of a protobuf message into a dictionary by field number.
+
+    If ``data`` is truncated, so is the last field. Of a repeated field, only the last value is kept.
+    """
     return dict(parts(data))
 
 
 def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
-    """The same in their order: fields can be repeated."""
+    """Yield the field number and value of each varint and byte string in a protobuf message, including repetitions."""
     at, end = 0, len(data)
     while at < end:
         tag, at = (data[at], at + 1) if data[at] < 0x80 else _varint(data, at)
         kind = tag & 7
         if kind in (0, 2):
-            # Most numbers have one byte, and a long log has millions of them.
+            # Most varints have one byte, and a long WAL has millions of them, so avoid the call.
             value, at = (data[at], at + 1) if at < end and data[at] < 0x80 else _varint(data, at)
             if kind == 0:
                 yield tag >> 3, value
@@ -87,6 +94,7 @@ def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
 
 
 def _varint(data: bytes, at: int) -> tuple[int, int]:
+    """Decode the varint at the offset ``at``. Return its value and the offset after it."""
     value = shift = 0
     for byte in data[at : at + 10]:
         at += 1
@@ -98,16 +106,18 @@ def _varint(data: bytes, at: int) -> tuple[int, int]:
 
 
 def number(value: int | bytes | None) -> int:
+    """Return the value of a decoded protobuf field if it is an integer, and otherwise 0."""
     return value if isinstance(value, int) else 0
 
 
 def message(values: Fields, field: int) -> bytes:
-    """A byte string, or a message within another one; empty if there is none."""
+    """Return the byte string or encoded nested message in a field, or ``b""`` if the field holds neither."""
     value = values.get(field, b"")
     return value if isinstance(value, bytes) else b""
 
 
 def _varint_of(value: int) -> bytes:
+    """Encode an integer as a protobuf varint."""
     written = bytearray()
     while value > 0x7F:
         written.append(value & 0x7F | 0x80)
@@ -116,6 +126,7 @@ def _varint_of(value: int) -> bytes:
 
 
 def _table() -> t.Iterator[int]:
+    """Yield the 256 values of the CRC-32C lookup table."""
     for byte in range(256):
         value = byte
         for _bit in range(8):
@@ -127,7 +138,7 @@ _CRC = tuple(_table())
 
 
 def crc32c(data: bytes, before: int) -> int:
-    """CRC-32C, continued from ``before``."""
+    """Return the CRC-32C of ``data``, continuing from the checksum ``before``."""
     value = before ^ 0xFFFFFFFF
     for byte in data:
         value = (value >> 8) ^ _CRC[(value ^ byte) & 0xFF]
@@ -136,7 +147,7 @@ def crc32c(data: bytes, before: int) -> int:
 
 @functools.lru_cache(maxsize=None)
 def _pairs() -> t.Sequence[int]:
-    """The table for two bytes at a time."""
+    """Build the CRC-32C lookup table that processes two bytes per step."""
     return array.array(
         "L",
         ((_CRC[byte] >> 8) ^ _CRC[(_CRC[byte] ^ next_byte) & 0xFF] for next_byte in range(256) for byte in range(256)),
@@ -144,7 +155,7 @@ def _pairs() -> t.Sequence[int]:
 
 
 def long_crc32c(data: bytes, before: int) -> int:
-    """``crc32c`` in half the time, after a moment to make the table."""
+    """Return the same checksum as ``crc32c`` in half the time. The first call has to build a larger lookup table."""
     pairs, value = _pairs(), before ^ 0xFFFFFFFF
     words = array.array("H", data[: len(data) & ~1])
     if sys.byteorder == "big":
@@ -156,5 +167,5 @@ def long_crc32c(data: bytes, before: int) -> int:
 
 @functools.lru_cache(maxsize=None)
 def _reverse() -> t.Mapping[int, int]:
-    """Places in the table by the highest byte, which differs for each."""
+    """Map the highest byte of each value in the CRC-32C table, which is unique, to the index of that value."""
     return {value >> 24: index for index, value in enumerate(_CRC)}

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read what a member's log has grown by, while etcd writes to it.
+"""Read the new records of a member's WAL while etcd is writing to it.
 
-Nothing is asked of etcd. It only ever appends to the last file of the log, and begins the next one when that is large.
+This needs no request to etcd. etcd only appends to the last WAL file, and starts the next file when that file is large.
 
-The program that archives logs on hosts imports this.
+The host tool imports this module.
 """
 
 from __future__ import annotations
@@ -35,21 +35,24 @@ from .wal_record import (
 )
 from .wal_record import frame as record
 
-_MOST = 1 << 18  # bytes that are read at once, unless a record is longer
-_LONGEST = 1 << 30  # bytes; no record has more
-_HEAD = 512  # bytes of a record that are looked at: all fields except an entry's data
+_MOST = 1 << 18  # how much is read at once, unless a single record is longer
+_LONGEST = 1 << 30  # a length field with a higher value is not valid
+_HEAD = 512  # enough for all fields of a record except an entry's data
 _LENGTH = struct.Struct("<Q")
 _SEGMENT = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.wal\Z")
-FORMER_API = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a request
+FORMER_API = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a v2 request
 _RAFT = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.snap\Z")
 
 
 class Gap(Exception):
-    """The log does not have what follows on a position."""
+    """The WAL does not have the records that follow a position."""
 
 
 class Position(t.NamedTuple):
-    """Where a record ends in the log: in which file, where it begins and ends there, and its checksum."""
+    """The last record that was read from a WAL: its file name, start and end offsets, and checksum.
+
+    If ``end`` is 0, the position is before the first record of the file.
+    """
 
     segment: str
     start: int
@@ -59,9 +62,11 @@ class Position(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class Growth:
-    """Records up to a position. Those of raft snapshots are replaced, since etcd would look for the snapshots.
+    """Newly read WAL records, which end at ``position``.
 
-    ``first`` and ``last`` are the lowest and the last index of their entries, 0 without any.
+    Raft snapshot records are replaced with fillers, because etcd would look for the snapshot files during a replay.
+    ``first`` is the lowest raft index among the entries. ``last`` and ``term`` belong to the last entry. All three are
+    0 if there are no entries.
     """
 
     records: bytes
@@ -72,7 +77,7 @@ class Growth:
 
 
 class _Frame(t.NamedTuple):
-    """Where a record is in a block, its type and checksum, and the beginning of its data."""
+    """A record's offsets in a block of bytes, its type and checksum, and the beginning of its data."""
 
     start: int
     end: int
@@ -82,12 +87,12 @@ class _Frame(t.NamedTuple):
 
 
 def segment_names(log: str) -> list[str]:
-    """The files of a log in order."""
+    """Return the names of the WAL files in the directory ``log``, in order."""
     return sorted(name for name in os.listdir(log) if _SEGMENT.match(name))
 
 
 def raft_snapshot(directory: str) -> tuple[str, int]:
-    """The name of the newest raft snapshot of a member, and its index; an empty one and 0 if there is none."""
+    """Return the file name and index of the newest raft snapshot in a directory, or ``("", 0)`` if there is none."""
     matches = filter(None, map(_RAFT.match, os.listdir(directory)))
     return max(
         ((match.group(), int(match.group(1), 16)) for match in matches), key=lambda file: file[1], default=("", 0)
@@ -95,20 +100,20 @@ def raft_snapshot(directory: str) -> tuple[str, int]:
 
 
 def is_raft_snapshot_name(name: str) -> bool:
-    """Return whether etcd gives this name to a raft snapshot."""
+    """Return whether ``name`` has the form of a raft snapshot's file name."""
     return _RAFT.match(name) is not None
 
 
 def is_whole_raft_snapshot(data: bytes) -> bool:
-    """Whether etcd has written all of the file of a raft snapshot."""
+    """Return whether ``data`` is a completely written raft snapshot file, by verifying its checksum."""
     snapshot = fields(data)
     return 2 in snapshot and long_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
 
 
 def beginning(log: str, index: int) -> tuple[Position, bytes]:
-    """The position before the file that has the first entry after ``index``, and the log's metadata.
+    """Return the position at the start of the WAL file that holds the entry after ``index``, and the WAL's metadata.
 
-    :raises Gap: there is none.
+    :raises Gap: the WAL does not reach back to that entry, or the file does not begin like a WAL file.
     """
     starts = ((name, _SEGMENT.match(name)) for name in segment_names(log))
     names = [name for name, start in starts if start and int(start.group(1), 16) <= index + 1]
@@ -122,7 +127,7 @@ def beginning(log: str, index: int) -> tuple[Position, bytes]:
 
 
 def is_valid(log: str, position: Position) -> bool:
-    """Whether the record still ends there. A crash of the machine can shorten the log."""
+    """Return whether the WAL still has the record at ``position``. A crash of the machine can shorten the WAL."""
     try:
         with open_file(os.path.join(log, position.segment)) as stream:
             stream.seek(position.start)
@@ -134,14 +139,16 @@ def is_valid(log: str, position: Position) -> bool:
 
 
 def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
-    """What the log has after a position.
+    """Read the next block of complete records after ``position`` from the WAL directory ``log``.
 
-    :param reached: the index of the last entry before it.
-    :param raft: the index of a raft snapshot. What it covers may be missing.
-    :raises Gap: other records are missing. etcd has deleted them before they were read, or the member got a snapshot
-        from its leader.
+    The result has no records if there are no new ones.
+
+    :param reached: the raft index of the last entry before ``position``.
+    :param raft: the index of a raft snapshot. Entries up to this index may be missing.
+    :raises Gap: other records are missing. Either etcd deleted them before they were read, or the member received a
+        snapshot from its leader.
     """
-    # A file is complete once there is a next one.
+    # List the later files before reading: a WAL file is complete once the next file exists.
     following = [name for name in segment_names(log) if name > position.segment]
     try:
         with open_file(os.path.join(log, position.segment), buffering=0) as stream:
@@ -161,7 +168,10 @@ def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
 
 
 def _steady(stream: t.BinaryIO, start: int) -> bytes:
-    """``_read`` while nothing is written there. Otherwise a part could be missing before others that are newer."""
+    """Repeat ``_read`` until two reads return the same bytes, and return those bytes.
+
+    A read during a write could otherwise return newer bytes after a part that is still missing.
+    """
     block, before = _read(stream, start), None
     while block != before:
         block, before = _read(stream, start), block
@@ -169,7 +179,10 @@ def _steady(stream: t.BinaryIO, start: int) -> bytes:
 
 
 def _read(stream: t.BinaryIO, start: int) -> bytes:
-    """Some of the file, at least one record. Without any, the zeros after the last one are not read."""
+    """Read a block at the offset ``start`` that contains at least the first record there.
+
+    If no record starts there, return only the length field, to avoid reading the preallocated zeros.
+    """
     stream.seek(start)
     head = stream.read(_LENGTH.size)
     size, padding = sizes_of(_LENGTH.unpack(head)[0]) if len(head) == _LENGTH.size else (0, 0)
@@ -177,7 +190,7 @@ def _read(stream: t.BinaryIO, start: int) -> bytes:
 
 
 def _frames(block: bytes) -> list[_Frame]:
-    """The complete records in a block."""
+    """Parse the records that fit completely into a block of bytes."""
     frames = []
     start = 0
     while start + 8 <= len(block):
@@ -192,7 +205,7 @@ def _frames(block: bytes) -> list[_Frame]:
 
 
 def entries(records: bytes) -> t.Iterator[tuple[int, int]]:
-    """Index and term of each entry."""
+    """Yield the raft index and term of each entry in a block of WAL records."""
     for frame in _frames(records):
         if frame.kind == ENTRY:
             entry = fields(frame.data)
@@ -200,11 +213,14 @@ def entries(records: bytes) -> t.Iterator[tuple[int, int]]:
 
 
 def adapted(records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fields], bool] | None = None) -> bytes:
-    """Records that each release can apply, as any member.
+    """Rewrite WAL records so that any etcd version can apply them, under any member ID.
 
-    Without the ``metadata`` of each file of the log, and the requests of the API v2, at which etcd 3.7 ends. They
-    concern no keys. ``before`` is the checksum of the record before them. ``keeps`` gets every entry, and says whether
-    etcd is to apply it.
+    Metadata records and v2 requests are replaced with empty entries, and the checksums stay valid. etcd 3.7 exits at a
+    v2 request, and such requests do not affect v3 keys.
+
+    :param before: the checksum of the record before ``records``.
+    :param metadata: the data of the WAL's metadata record.
+    :param keeps: called with the fields of every entry. If it returns false, that entry is emptied too.
     """
     parts, begin = [], 0
     has_former = FORMER_API.search(records) is not None
@@ -214,7 +230,7 @@ def adapted(records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fie
             entry = fields(message(fields(records[frame.start + 8 : frame.end]), 3))
         is_former = has_former and not entry.get(1) and 2 in fields(message(entry, 4))
         if is_former or frame.kind == METADATA or (entry and keeps and not keeps(entry)):
-            empty = encoded({1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))})  # without an index, it is skipped
+            empty = encoded({1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))})  # etcd skips it if the index is 0
             parts += [records[begin : frame.start], record(ENTRY, empty, before)]
             parts.append(bridge(crc32c(empty, before), frame.checksum))
             begin = frame.end
@@ -223,7 +239,10 @@ def adapted(records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fie
 
 
 def _whole(block: bytes, before: int) -> list[_Frame]:
-    """The records in a block that are written. etcd may be writing the last one, unless another one follows."""
+    """Parse the completely written records in a block, which follows a record with the checksum ``before``.
+
+    etcd may still be writing the last record, so its checksum is verified unless another record follows.
+    """
     frames = _frames(block)
     if not frames or frames[-1].kind == CHECKSUM:
         return frames
@@ -236,6 +255,12 @@ def _whole(block: bytes, before: int) -> list[_Frame]:
 
 
 def _growth(block: bytes, frames: t.Sequence[_Frame], position: Position, reached: int, raft: int) -> Growth:
+    """Build the ``Growth`` for the frames in a block that was read at ``position``.
+
+    See ``grown`` for the parameters.
+
+    :raises Gap: entries are missing, or the member received a snapshot from its leader.
+    """
     parts = []
     begin, before = 0, position.checksum
     first, last, term = 0, reached, 0

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The subcommand ``drain``, known to users as ``etcd-away``: stop all members of a machine before it reboots."""
+"""Implement the subcommand ``drain`` (``etcd-away``), which stops all members of a machine before it reboots."""
 
 # The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
@@ -28,11 +28,16 @@ _POLL_SECONDS = 0.2
 
 
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
-    """Return 0 if all members have stopped, 75 if a cluster cannot spare its member now, and 1 for other failures."""
+    """Drain the members of this machine, or start them again with ``--back``, and return the exit status.
+
+    The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
+    for other failures. If a member cannot be drained, the members that were already stopped are started again.
+    """
     options = _parse(arguments)
     if options.module:
         return _answer_previous_version(config_dir)
-    # A unit calls CONFIG/away, and stops only its own member. Under any other name, the command is for the machine.
+    # A systemd unit calls CONFIG/away, and stops only its own member. Under any other name, the command stops all
+    # members of the machine.
     is_unit = options.called_as == launcher.COMMAND
     candidates = [config_dir] if is_unit else [config_dir, *_linked_instances().values()]
     instances = sorted(
@@ -53,6 +58,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 
 
 def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
+    """Parse the command line of ``etcd-away``, and exit if it is not valid."""
     parser = argparse.ArgumentParser(
         prog=os.path.basename(launcher.LINK),
         description="Stop the etcd members of this machine before it reboots, if their clusters can spare them.",
@@ -72,13 +78,13 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
 
 
 def _linked_instances() -> dict[str, str]:
-    """Return the configuration directories of the machine's instances, by service, in the order of their links."""
+    """Return the configuration directory of each instance by service name, sorted by its ``etcd-away`` link."""
     links = sorted(glob.glob(f"{launcher.LINK}*"))
     return {link[len(launcher.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
 
 
 def _wait_for_earlier_units(config_dir: str) -> None:
-    """Wait for the members of other clusters that are stopping now, and whose services come first.
+    """Wait while systemd is stopping the service of an instance that comes before this instance in the fixed order.
 
     Without a fixed order, two machines that shut down together could each stop the member that the other waits for.
     """
@@ -93,7 +99,7 @@ def _wait_for_earlier_units(config_dir: str) -> None:
 
 
 def _change(config_dir: str, state: str, wait_seconds: float) -> int:
-    """Stop or start the member of one instance, print what was done, and return the exit status."""
+    """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status."""
     try:
         outcome = change_state(config_dir, state, wait_seconds)
     except KeyboardInterrupt:
@@ -106,12 +112,16 @@ def _change(config_dir: str, state: str, wait_seconds: float) -> int:
 
 
 def _start_again(stopped: t.Iterable[str], wait_seconds: float) -> None:
+    """Start the drained members with these configuration directories. Failures are only printed."""
     for config_dir in stopped:
         _change(config_dir, "back", wait_seconds)
 
 
 def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
-    """Reboot, or start the members again if systemd refuses, as it does while apt installs updates."""
+    """Request a reboot, and return the exit status.
+
+    If systemd refuses, as it does while apt installs updates, start the ``stopped`` members again.
+    """
     sys.stdout.flush()  # so that the stopped members are listed before the output of systemctl
     try:
         status = subprocess.run(["systemctl", "reboot"], check=False).returncode
@@ -127,8 +137,9 @@ def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
 def _answer_previous_version(config_dir: str) -> int:
     """Stop or start this member for the ``etcd-away`` of another instance that release 3b8250f9 still manages.
 
-    That command calls ``CONFIG/away --module server`` with the line ``{}`` and a request. A controller with that
-    release sends checksums in the first line instead, and uses its own code if it gets no answer.
+    That command calls ``CONFIG/away --module server``, and sends the line ``{}`` and a JSON request on stdin. The
+    answer is written to stdout. A controller with that release sends checksums in the first line instead. It receives
+    only the exit status 76, and then uses its own code.
     """
     if sys.stdin.readline().strip() != "{}":
         return _EXIT_PROTOCOL

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The subcommand ``fence``: check a member before it starts, or watch it while it runs. Messages go to the journal."""
+"""Implement the subcommand ``fence``, which checks a member before it starts, or watches it while it runs.
+
+Messages go to the journal.
+"""
 
 from __future__ import annotations
 
@@ -33,17 +36,21 @@ _RESTART_SECONDS = 60.0
 
 
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
-    """Return ``EXIT_FENCED`` if the member must not start, and otherwise 0."""
+    """Check whether a member may start, or with ``--watch`` keep checking the member until it has to be stopped.
+
+    Return the exit status, which is ``EXIT_FENCED`` if the member must not start.
+    """
     options = read_options(config_dir)
     return _watch(options) if "--watch" in arguments else _check_start(options)
 
 
 def _check_start(options: t.Mapping[str, str]) -> int:
+    """Return 0 if the member may start. Otherwise log the reason, and return ``EXIT_FENCED``."""
     service = options["service"]
     output = run_command(["systemctl", "show", "--property=ActiveExitTimestampMonotonic,NRestarts", service])[1]
     shown = dict(line.partition("=")[::2] for line in output.splitlines())
     stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
-    # A member that ran until a moment ago counts as running, so that a restart cannot take down a cluster that serves.
+    # A member that stopped only recently counts as running, so that a restart cannot take down a working cluster.
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
     observed = _check(options, is_running=is_restart, seconds=_START_TIMEOUT_SECONDS)
     if observed.stop:
@@ -62,10 +69,14 @@ def _check_start(options: t.Mapping[str, str]) -> int:
 
 
 def _watch(options: t.Mapping[str, str]) -> int:
-    """Check the member until the member has to stop. Log each new problem, and the end of the last problem."""
+    """Check the running member periodically. Once it is fenced, stop it and return the exit status of ``systemctl``.
+
+    Log each new problem, and log when all problems have ended. If a run replaces the host tool, execute the new
+    version.
+    """
     tool = _identify_tool()
     reported: tuple[str, ...] = ()
-    # The first check is brief: systemd before 243 ignores the check before the start.
+    # The first check has the short timeout, because systemd before 243 does not run the check before the start.
     seconds = _START_TIMEOUT_SECONDS
     while True:
         observed = _check(options, is_running=True, seconds=seconds)
@@ -85,6 +96,7 @@ def _watch(options: t.Mapping[str, str]) -> int:
 
 
 def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) -> ObservedFence:
+    """Run one fencing check with the member's current settings, and a timeout of ``seconds``."""
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
     places = Places.of(environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR"))
@@ -98,6 +110,7 @@ def _identify_tool() -> int:
 
 
 def _stop(service: str) -> int:
+    """Queue a stop job for a service without waiting for it, and return the exit status of ``systemctl``."""
     status, _output, error = run_command(["systemctl", "stop", "--no-block", f"{service}.service"])
     if status:
         _log(f"{service} could not be stopped: {error.strip()}")
@@ -105,5 +118,6 @@ def _stop(service: str) -> int:
 
 
 def _log(message: str) -> None:
+    """Write a message to stderr, which systemd sends to the journal."""
     sys.stderr.write(f"{printable(message)}\n")
     sys.stderr.flush()

@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The entry point of the host tool, which runs on the hosts without Ansible. See ``_deployment/host_tool/installer``.
+"""Dispatch the subcommands of the host tool, which runs on the hosts without Ansible.
 
-Python compiles a zipapp at each start, so each subcommand imports only its own code. It does so before it begins,
-because a run may replace the tool while the subcommand is running.
+See ``_deployment/host_tool/installer`` for how the tool is installed. Python compiles a zipapp at each start, so each
+subcommand imports only its own code. All imports happen before the subcommand begins, because a run may replace the
+tool while the subcommand is running.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stop one member for a reboot or start it again, as the module ``server`` does with ``away`` and ``back``."""
+"""Drain one member or start it again, as the module ``server`` does with the states ``away`` and ``back``."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .._rollout.absence import change_absence
 from .._rollout.local import build_context, run_locked
 from .commands import run_command
 
-# The defaults of the module's options that away.json does not have.
+# The defaults for the options of the module that are not in away.json.
 _DEFAULTS: dict[str, t.Any] = {
     "release_dir": DEFAULT_DIRECTORY,
     "procfile_runner": "honcho",
@@ -36,7 +36,10 @@ _DEFAULTS: dict[str, t.Any] = {
 
 @dataclasses.dataclass(frozen=True)
 class Outcome:
-    """What was done, or the error. ``temporary`` means that the cluster may be able to spare the member later."""
+    """The lines that describe what was done, or the error.
+
+    ``temporary`` means that the cluster cannot keep its quorum without the member now, but may be able to later.
+    """
 
     lines: tuple[str, ...] = ()
     error: str = ""
@@ -44,7 +47,10 @@ class Outcome:
 
 
 def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
-    """Bring the member of an instance into the state ``away`` or ``back``."""
+    """Drain (``away``) or start (``back``) the member of an instance. Errors are returned, not raised.
+
+    ``wait_seconds`` is the timeout of the quorum gate.
+    """
     try:
         options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}
         context = build_context(options, run_command, read_connection(config_dir, os.environ))
@@ -58,7 +64,9 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
 
 
 def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:
-    """Read the connection from etcdctl's variables. Without a user there, use the login of the scheduled backups.
+    """Build the connection from the ``ETCDCTL_*`` variables in ``environment``.
+
+    If ``ETCDCTL_USER`` is not set, use the login of the scheduled backups from ``backup.env``.
 
     :raises InvalidInput: the user has no password.
     """

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which changes of users, roles, authentication and members etcd has applied. Pure.
+"""Determine which requests for users, roles, authentication and members etcd has applied. This module does no I/O.
 
-The log also has those that it has refused, and etcd does not tell which these are. But its rules are simple, and the
-database has the result of all changes. So the requests are applied to the state before them. If the database has the
-same state after them, these are the ones that etcd has applied.
+The WAL also contains the requests that etcd rejected, and does not mark them. But etcd's rules are simple, and the
+database has the result of all changes. So the requests are simulated on the state before them. If the simulation ends
+in the state that the database has after them, it has applied the same requests as etcd.
 """
 
 from __future__ import annotations
@@ -27,10 +27,11 @@ _ADD_MEMBER, _REMOVE_MEMBER, _UPDATE_MEMBER, _ADD_LEARNER = range(4)
 
 @dataclasses.dataclass
 class Access:
-    """Who may do what. ``users`` have roles, and ``roles`` have permissions for ranges of keys.
+    """A model of etcd's authentication store. ``users`` maps users to roles, and ``roles`` maps roles to key ranges.
 
-    ``revision`` counts the changes, except for that which turns authentication on. ``any_range``: permissions may be
-    for ranges without keys, as etcd 3.4 accepts them.
+    ``revision`` counts all changes except for enabling authentication. ``any_range`` allows permissions for empty
+    ranges, which etcd 3.4 accepts. Each method that takes the fields of a request applies the request by etcd's rules,
+    and returns whether it succeeded.
     """
 
     enabled: bool = False
@@ -41,7 +42,7 @@ class Access:
 
     @classmethod
     def of(cls, database: Database) -> Access:
-        """What a database has."""
+        """Read the users, roles and authentication status from a database."""
         about = {entry.key: entry.value for entry in database.entries(b"auth")}
         users = {entry.key: frozenset(_repeated(entry.value, 3)) for entry in database.entries(b"authUsers")}
         roles = {
@@ -51,7 +52,7 @@ class Access:
         return cls(about.get(b"authEnabled") == b"\x01", revision or 1, users, roles)
 
     def apply(self, request: Request) -> bool:
-        """Make a change as etcd does. Returns whether it has changed anything."""
+        """Apply a request as etcd does, and return whether it changed anything."""
         change = _CHANGES.get(request.field)
         if change is None or (self.enabled and _ROOT not in self.users.get(request.user.encode(), ())):
             return False
@@ -60,23 +61,28 @@ class Access:
         return has_changed
 
     def enable(self, _asked: Fields) -> bool:
+        """Enable authentication if the user root has the role root. Return whether that changed anything."""
         if self.enabled or _ROOT not in self.users.get(_ROOT, ()):
             return False
         self.enabled = True
         return True
 
     def disable(self, _asked: Fields) -> bool:
+        """Disable authentication, and return whether it was enabled."""
         was_enabled, self.enabled = self.enabled, False
         return was_enabled
 
     def delete_user(self, asked: Fields) -> bool:
+        """Delete a user, except for root while authentication is enabled. Return whether a user was deleted."""
         name = message(asked, 1)
         return not (self.enabled and name == _ROOT) and self.users.pop(name, None) is not None
 
     def change_password(self, asked: Fields) -> bool:
+        """Return whether a password change succeeds, which it does if the user exists. Passwords are not modelled."""
         return message(asked, 1) in self.users
 
     def grant_role(self, asked: Fields) -> bool:
+        """Grant a role to a user if both exist. Return whether the user gained the role."""
         name, role = message(asked, 1), message(asked, 2)
         if name not in self.users or role in self.users[name] or (role != _ROOT and role not in self.roles):
             return False
@@ -84,10 +90,12 @@ class Access:
         return True
 
     def revoke_role(self, asked: Fields) -> bool:
+        """Revoke a user's role, except root's role root while authentication is enabled. Return whether it did."""
         name, role = message(asked, 1), message(asked, 2)
         return not (self.enabled and name == role == _ROOT) and _revoke(self.users, name, role)
 
     def delete_role(self, asked: Fields) -> bool:
+        """Delete a role from the store and from all users, if etcd allows that. Return whether it was deleted."""
         name = message(asked, 1)
         if (self.enabled and name == _ROOT) or self.roles.pop(name, None) is None:
             return False
@@ -95,6 +103,7 @@ class Access:
         return True
 
     def grant_permission(self, asked: Fields) -> bool:
+        """Add a key range to a role. Return false if the role does not exist or the range is not valid."""
         role, keys = message(asked, 1), _range_of(message(asked, 2))
         first, end = keys
         is_valid = bool(first) and (end in (b"", b"\0") or end > first)
@@ -105,7 +114,7 @@ class Access:
 
 
 def _add(entries: dict[bytes, frozenset[t.Any]], name: bytes) -> bool:
-    """A user without roles, or a role without permissions."""
+    """Add a user without roles, or a role without permissions. Return false if the name is empty or exists."""
     if not name or name in entries:
         return False
     entries[name] = frozenset()
@@ -113,7 +122,7 @@ def _add(entries: dict[bytes, frozenset[t.Any]], name: bytes) -> bool:
 
 
 def _revoke(entries: dict[bytes, frozenset[t.Any]], name: bytes, granted: t.Any) -> bool:
-    """A role of a user, or a permission of a role."""
+    """Remove a role from a user, or a permission from a role. Return whether it had been granted."""
     if granted not in entries.get(name, ()):
         return False
     entries[name] -= {granted}
@@ -136,17 +145,19 @@ _CHANGES: dict[int, t.Callable[[Access, Fields], bool]] = {
 
 
 def _repeated(data: bytes, field: int) -> t.Iterator[bytes]:
+    """Yield the values of a repeated string or message field in a protobuf message."""
     return (value for of, value in parts(data) if of == field and isinstance(value, bytes))
 
 
 def _range_of(permission: bytes) -> tuple[bytes, bytes]:
+    """Return the key and the range end of an encoded ``Permission`` message."""
     keys = fields(permission)
     return message(keys, 2), message(keys, 3)
 
 
 @dataclasses.dataclass
 class Membership:
-    """The peer URLs of members by ID, which of these are learners, and who was removed."""
+    """A model of etcd's member list: the peer URLs by member ID, and the IDs of learners and of removed members."""
 
     urls: dict[int, frozenset[str]] = dataclasses.field(default_factory=dict)
     learners: set[int] = dataclasses.field(default_factory=set)
@@ -154,7 +165,7 @@ class Membership:
 
     @classmethod
     def of(cls, database: Database) -> Membership:
-        """What a database has."""
+        """Read the members and the removed members from a database."""
         members = {int(entry.key, 16): json.loads(entry.value) for entry in database.entries(b"members")}
         return cls(
             {identifier: frozenset(about.get("peerURLs") or ()) for identifier, about in members.items()},
@@ -163,7 +174,10 @@ class Membership:
         )
 
     def apply(self, request: Request) -> bool | None:
-        """Make a change as etcd does. Returns whether it has, and ``None`` if that depends on a setting."""
+        """Apply a membership change as etcd does, and return whether it succeeded.
+
+        Return ``None`` for an additional learner, because etcd's setting ``max-learners`` decides in that case.
+        """
         change = fields(request.body)
         kind, identifier = number(change.get(2)), number(change.get(3))
         about = json.loads(message(change, 4) or b"{}")
@@ -191,30 +205,33 @@ class Membership:
 
 
 class State(t.NamedTuple):
-    """What these requests change."""
+    """The part of etcd's state that the simulated requests change."""
 
     access: Access
     membership: Membership
 
     @classmethod
     def of(cls, database: Database) -> State:
-        """What a database has."""
+        """Read the authentication store and the member list from a database."""
         return cls(Access.of(database), Membership.of(database))
 
     def apply(self, request: Request) -> bool | None:
-        """Make a change as etcd does. Returns whether it has changed anything, and ``None`` if that is not known."""
+        """Apply a request as etcd does. Return whether it changed anything, or ``None`` if that is not known."""
         return self.access.apply(request) if request.field else self.membership.apply(request)
 
 
 def is_decided(request: Request) -> bool:
-    """Whether ``done_by`` tells if etcd has applied it."""
+    """Return whether ``done_by`` covers this request, because it changes authentication or membership."""
     return request.field in _CHANGES or not request.field
 
 
 def done_by(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
-    """The requests that etcd has applied, by their place in the log, and whether that is certain.
+    """Find the authentication and membership requests that etcd has applied.
 
-    If no rules lead from the state ``before`` to that ``after``, nothing is certain.
+    Map their raft indexes to the certainty.
+
+    A request that was certainly rejected is omitted. If the simulation does not lead from the state ``before`` to the
+    state ``after``, all requests for the part that differs are included as uncertain (``False``).
     """
     own = [request for request in requests if is_decided(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]

@@ -2,13 +2,15 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which request made which revision. Pure.
+"""Match the requests in the WAL with the revisions in the database. This module does no I/O.
 
-The log has the requests in the order in which members apply them, and the database has the revisions. Each request
-makes one at most. One that etcd has refused makes none. So both are read side by side: a put that was not refused has
-made the next revision, and a deletion has made it if that deletes keys of its range, since these still existed.
+The WAL has the requests in the order in which members apply them, and the database has the revisions. Each request
+creates at most one revision, and a rejected request creates none. So both sequences are read side by side. An accepted
+put has created the next revision. A delete has created the next revision if that revision deletes keys in its range,
+because those keys still existed.
 
-Only transactions can be uncertain. If a branch changes nothing, a later request may have made the revision instead.
+Only transactions can be ambiguous: if one branch changes nothing, a later request may have created the revision
+instead.
 """
 
 from __future__ import annotations
@@ -21,18 +23,21 @@ from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
 from .requests import REVOKE, Outcome, Request, Write, outcome
 
-_MOST = 1000  # changes of a write that are compared with a request
-NAMED = 100  # changes of a write that are shown
-_NEAR = 10_000  # revisions in which most keys change again
+_MOST = 1000  # how many changes of one write are compared with a request
+NAMED = 100  # how many changes of one write are shown
+_NEAR = 10_000  # most keys change again within this many revisions
 
 Made = t.Tuple[Write, t.Tuple[Request, ...]]
 _NONE = Write(0, ())
 _NOTHING = Outcome(made=False, silent=True)
-_LATE = 6  # writes in a row that may each be that of a later request, though an earlier one explains it, too
+_LATE = 6  # how many consecutive writes may be ambiguous between an earlier and a later request
 
 
 def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
-    """The changes of each revision, from those of all sorted by revision, with those of the keys with ``prefixes``."""
+    """Group key changes that are sorted by revision, and yield one ``Write`` for each revision.
+
+    The changes of keys that begin with one of ``prefixes`` are also collected in ``Write.own``.
+    """
     for revision, of_write in itertools.groupby(changes, key=lambda change: change.revision):
         first: list[KeyRevision] = []
         own: list[KeyRevision] = []
@@ -51,7 +56,10 @@ def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.I
 
 
 def before(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevision, KeyRevision]:
-    """What each change has replaced. Most of that is new, so this looks further and further back."""
+    """Map each change to the previous revision of its key, if the key existed and the database still has that revision.
+
+    Most previous revisions are recent, so the search starts near the changes and only goes further back if needed.
+    """
     wanted = {change for change in changes if change.version != 1}
     keys = {change.key for change in wanted}
     first = min((change.revision for change in wanted), default=0)
@@ -76,18 +84,19 @@ def joined(
     *,
     accepted: bool = True,
 ) -> t.Iterator[Made]:
-    """Each write, with the requests that can have made it; usually one, and none if no request explains it.
+    """Yield each write with the requests that can have made it: usually one request, or none if no request fits.
 
-    :param leases: the leases of keys before the first write. They are kept up to date.
-    :param read: a part of the database, by position and size.
-    :param accepted: the requests are those that etcd has not refused. Otherwise, some may not have been carried out.
+    :param leases: the lease of each key before the first write. This dictionary is updated.
+    :param read: a function that reads bytes from the database file by offset and size.
+    :param accepted: whether it is certain that etcd rejected none of the requests.
     """
     source = itertools.chain(all_writes, itertools.repeat(_NONE))
-    ahead = {0: next(source)}  # by number: the first write that is not certain yet, up to the next one
+    ahead = {0: next(source)}  # by number: the writes from the first unassigned write to the next unmatched write
     steps: list[_Step] = []
-    ends = {0}  # how many writes there can be by now
+    ends = {0}  # how many writes the requests so far can have made
 
     def outcome_after(made: int, request: Request) -> Outcome:
+        """Return what a request can have done if the requests before it have made ``made`` writes."""
         of_keys: t.Mapping[bytes, int] = leases
         if request.field == REVOKE:
             before = (write for number, write in ahead.items() if number < made)
@@ -98,6 +107,7 @@ def joined(
         return found if ahead[made] is not _NONE else _NOTHING
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:
+        """Yield and drop the pending writes before the number ``end``, each with its possible requests."""
         makers = _makers(steps, possible)
         for number in range(min(ahead), end):
             write = ahead.pop(number)
@@ -108,7 +118,7 @@ def joined(
         outcomes = {made: outcome_after(made, request) for made in ends}
         possible = {made + has for made, found in outcomes.items() for has in (0, 1) if found[1 - has]}
         if not possible or set(outcomes.values()) == {_NOTHING}:
-            continue  # etcd has refused it, or it has certainly changed nothing
+            continue  # etcd rejected the request, or it certainly changed nothing
         last = max(possible)
         ends = {end for end in possible if end >= last - _LATE}
         steps.append(_Step(request, outcomes))
@@ -123,14 +133,17 @@ def joined(
 
 
 class _Step(t.NamedTuple):
-    """What a request can have done, by how many writes there were before it."""
+    """A request with its possible outcomes, by the number of writes that were made before it."""
 
     request: Request
     outcomes: dict[int, Outcome]
 
 
 def _makers(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list[Request]]:
-    """The requests that can have made each write, by its number, if there are as many writes after them as ``ends``."""
+    """Map the number of each write to the requests that can have made it.
+
+    Only interpretations count in which the total number of writes after the last step is in ``ends``.
+    """
     found: dict[int, list[Request]] = {}
     for request, outcomes in reversed(steps):
         begins = set()
@@ -145,7 +158,7 @@ def _makers(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list
 
 
 def keep_leases(leases: dict[bytes, int], changes: t.Iterable[KeyRevision]) -> None:
-    """Update the leases of keys."""
+    """Update the mapping from key to lease ID with these changes, in place. Keys without a lease are removed."""
     for change in changes:
         if change.lease:
             leases[change.key] = change.lease

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which parts of the archived logs have a span of time, and where there are gaps."""
+"""Choose the parts of the WAL archives that cover a time span, and find the gaps between them."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from ..snapshot.files import Snapshot, SnapshotError
 from ..wal_archive.pieces import Chain, read_content, restorable
 from ..wal_archive.stored import Kept, state_by
 
-_content_of = functools.lru_cache(maxsize=8)(read_content)  # changes that follow each other are in the same pieces
-_BEHIND = 10.0  # seconds by which logs of different hosts may be read one after the other
+_content_of = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
+_BEHIND = 10.0  # the WAL archives of different hosts may be read this far apart
 
 Span = t.Tuple[float, float]
 
 
 class Part(t.NamedTuple):
-    """A part of the log to read. Before ``begun``, nothing has noted times."""
+    """A part of a WAL archive to replay. Entries from before the time ``begun`` have no exact timestamps."""
 
     replay: Replay
     begun: float
@@ -31,16 +31,16 @@ class Part(t.NamedTuple):
 def parts_of(
     chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], since: float, until: float
 ) -> tuple[list[Part], list[Span]]:
-    """The parts to read, and the gaps between them, both in order.
+    """Return the parts to replay for the time from ``since`` to ``until``, and the gaps between them, both in order.
 
-    Of several logs, the one counts that goes on for the longest time. Each part begins with the last snapshot before
-    it, so it has more than it is read for. Gaps of less than a second do not count.
+    Where chains overlap, the chain that continues longest is used. Each part starts at the last snapshot before its
+    time, so it also contains earlier entries. Gaps of less than a second are ignored.
     """
     remaining, found, gaps, reached = list(chains), [], [], since
     while reached < until:
         spans = []
         for chain in remaining:
-            # The log of a cluster that began with it is complete, and only lacks times.
+            # A chain that starts at the bootstrap has all entries, although its first entries have no timestamps.
             known = [(0.0, chain.pieces[-1].until)] if chain.is_whole else restorable([chain], taken)
             spans += [(max(begin, reached), -end, chain) for begin, end in known if end > reached and begin < until]
         if not spans:
@@ -59,14 +59,14 @@ def parts_of(
 
 
 def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: float) -> Replay | None:
-    """How to read a chain from the last whole snapshot before a time on; ``None`` if it cannot be read."""
+    """Plan a chain's replay from the last intact snapshot before ``since`` to ``until``, or return ``None``."""
     first = None
     with contextlib.suppress(SnapshotError):
         first = choose_whole([chain], taken, max(since, chain.pieces[0].until))
     if first is None:
         return None
     bases = [first.base] if first.base.path else []
-    # Up to the end of a piece: a moment within it may have no time.
+    # Replay to the end of a piece, because entries within the piece may have no timestamps.
     for piece in chain.pieces:
         if piece.until >= until:
             with contextlib.suppress(SnapshotError):
@@ -75,18 +75,22 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
 
 
 def _begun(chain: Chain) -> float:
-    """When the log was looked at for the first time."""
+    """Return when the archiver first read this chain's WAL, or 0 if the first piece is gone or has no entries."""
     moments = _content_of(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
     return moments[0][0] if moments else 0.0
 
 
 def missing(found: tuple[list[Part], list[Span]]) -> float:
-    """How many seconds there are no parts of."""
+    """Return the total length in seconds of the gaps in a result of ``parts_of``."""
     return sum(end - begin for begin, end in found[1])
 
 
 def extent(kept: Kept, since: float, until: float) -> dict[str, t.Any]:
-    """How much the log on a host has of a span, to be compared with those on other hosts."""
+    """Measure how well a host's WAL archive covers a time span, for comparison with the archives of other hosts.
+
+    The result has the covered ``seconds``, and the positions ``reached`` at ``until`` and ``before``, which is shortly
+    before ``until``. A position is a list of the number of cluster IDs, the raft term and the raft index.
+    """
     seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
     states = (state_by(kept.chains, moment) for moment in (until - _BEHIND, until))
     before, reached = ([len(kept.ids), state.term, state.index] for state in states)
@@ -94,12 +98,13 @@ def extent(kept: Kept, since: float, until: float) -> dict[str, t.Any]:
 
 
 def seen_at(all_chains: t.Iterable[Chain], entry: str) -> float | None:
-    """When a log had an entry; ``None`` if it does not have it, or if nothing looked at it then.
+    """Return when the archiver saw a WAL entry, or ``None`` if the chains lack the entry or its exact time.
 
-    Of several entries with this index, the last one counts: a new leader has replaced the others.
+    ``entry`` has the form ``CLUSTER_ID-INDEX``. Of several entries with this index, the last entry counts, because a
+    new leader has replaced the others.
     """
     cluster_id, _dash, number = entry.partition("-")
-    index, found = int(number or 0), None  # an entry that is not known is empty
+    index, found = int(number or 0), None  # an unknown entry is an empty string
     for chain in (chain for chain in all_chains if chain.cluster_id == cluster_id):
         begun = _begun(chain)
         for piece in (piece for piece in chain.pieces if piece.last >= index):

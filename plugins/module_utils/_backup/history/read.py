@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read who changed what from the archived log of a member.
+"""Read who changed what from the WAL archive of a member.
 
-A temporary server applies the log to an earlier snapshot, in portions, as for a restore. It keeps all revisions of a
-portion, and logs the requests that it refuses, as the members did. After each portion, the requests are compared with
-the revisions. Nothing is asked of the cluster.
+A temporary server replays the WAL on an earlier snapshot, in portions, as for a restore. The server keeps all revisions
+of a portion, and logs the requests that it rejects, as the members did. After each portion, the requests are matched
+with the revisions. No request is sent to the cluster.
 """
 
 from __future__ import annotations
@@ -38,15 +38,16 @@ from .parts import Part
 from .requests import KEYS, OF_KEYS, PUBLISHED, Request, Write, compacted_before, described, named_in, request_of
 
 _REFUSED = re.compile(r'"ts":"([^".]+).*"failed to apply request".*?\bID:\s*(\d+)')
-_LOOK = 0.1  # seconds between two looks at the log; a change has the time of the one before it
-_MOST_LOGGED = 100  # messages of a kind in a second; etcd leaves out most of the others
+_LOOK = 0.1  # the time between two reads of the WAL; a change is dated to the read before it
+_MOST_LOGGED = 100  # above this many equal messages in a second, etcd drops most of them
 
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """Times are in seconds since the epoch. ``prefixes`` are what the names of keys begin with.
+    """The filter for the changes to report.
 
-    Of more changes than ``limit``, the last ones count, or with ``oldest`` the first ones.
+    ``since`` and ``until`` are in seconds since the epoch. ``prefixes`` select keys, and ``values`` includes their
+    values. If more than ``limit`` changes match, the last changes are reported, or with ``oldest`` the first changes.
     """
 
     since: float
@@ -61,7 +62,11 @@ class Wanted:
 
 @dataclasses.dataclass(frozen=True)
 class KeyChange:
-    """Sizes are those of values in bytes, ``None`` without the key. Values are only read if they are wanted."""
+    """The change of one key.
+
+    ``size`` and ``former_size`` are the sizes of the new and the previous value in bytes, or ``None`` if the key did
+    not exist. The values are ``None`` unless they were requested.
+    """
 
     key: str
     action: str
@@ -75,11 +80,12 @@ class KeyChange:
 class Effect:
     """What one request did.
 
-    It was in the log at ``time``, and perhaps earlier if that is not ``exact``. ``users`` and ``members`` are several
-    if more than one request can have made it. ``key_changes`` are the first of ``count``, and the names of all keys
-    begin with ``prefix``.
-    ``entry`` is the ID of the cluster and the index of the request, empty if it can be one of different times.
-    ``certain``: etcd has not refused it.
+    * ``time``: when the request was in the WAL. If ``exact`` is false, the request may be older.
+    * ``entry``: ``CLUSTER_ID-INDEX`` of the request; empty if requests of different times can have made the change.
+    * ``users``, ``members``: who sent and who received the request; several if several requests can have made the
+      change.
+    * ``certain``: whether it is certain that etcd did not reject the request.
+    * ``key_changes``: the first of the ``count`` changed keys, all of which begin with ``prefix``.
     """
 
     kind: str
@@ -98,22 +104,28 @@ class Effect:
 
 
 class Refusals(t.NamedTuple):
-    """The IDs of requests that a server has refused. ``complete``: there are no others."""
+    """The IDs of the requests that a server has rejected. ``complete`` means that no ID can be missing."""
 
     ids: t.AbstractSet[int]
     complete: bool
 
     @classmethod
     def of(cls, log: t.Iterable[str]) -> Refusals:
-        """From the server's log. Any second of its own can be in two of the clock."""
+        """Collect the rejected requests from a server's log lines.
+
+        The result is incomplete if etcd may have dropped messages. One second of its rate limit can span two seconds of
+        the timestamps, so half the limit is the threshold.
+        """
         found = [match.groups() for match in map(_REFUSED.search, log) if match]
         most = max(collections.Counter(second for second, _id in found).values(), default=0)
         return cls({int(refused) for _second, refused in found}, 2 * most < _MOST_LOGGED)
 
 
 class _Event(t.NamedTuple):
-    """``write`` is ``None`` for what is no key. ``requests`` are those that can have made it. ``certain``: etcd has not
-    refused them.
+    """A change at the raft index ``entry``, with the ``requests`` that can have made it.
+
+    ``write`` is ``None`` if the change concerns no keys. ``certain`` means that etcd certainly did not reject the
+    requests.
     """
 
     entry: int
@@ -125,7 +137,7 @@ class _Event(t.NamedTuple):
 
 
 class _Time(t.NamedTuple):
-    """When the log reached an index. ``exact``: it was looked at shortly before."""
+    """The time at which the WAL reached the index ``last``. ``exact`` means that it had been read shortly before."""
 
     last: int
     moment: float
@@ -133,17 +145,20 @@ class _Time(t.NamedTuple):
 
 
 class _Portion:
-    """The requests in a portion of the log, and when they were there."""
+    """A collector for the requests in one portion of the WAL, and for their times."""
 
     def __init__(self, part: Part, index: int, revision: int) -> None:
         self.requests: list[Request] = []
-        self.names: dict[str, str] = {}  # of members by ID
+        self.names: dict[str, str] = {}  # member names by ID
         self.cluster_id = part.replay.base.cluster_id
         self._begun, self._index, self._revision = part.begun, index, revision
         self._times: list[_Time] = []
 
     def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
-        """Note the requests. Compactions of this portion's revisions are left out."""
+        """Record the requests and times of a piece, and return its records for the replay.
+
+        Compactions that would remove revisions of this portion are left out.
+        """
         while content.first and self._times and self._times[-1].last >= content.first:
             self._times.pop()
         for moment, last in content.moments:
@@ -152,45 +167,48 @@ class _Portion:
         return adapted(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
 
     def _keeps(self, entry: Fields) -> bool:
+        """Record an entry's request and member name. Return false if it compacts revisions of this portion."""
         index = number(entry.get(3))
         while index and self.requests and self.requests[-1].entry >= index:
-            self.requests.pop()  # a new leader has replaced it
+            self.requests.pop()  # a new leader has replaced this entry
         request = request_of(entry) if index > self._index else None
         if request is not None:
             self.requests.append(request)
         if request is None or request.field in (0, PUBLISHED):
             member, name = named_in(entry)
-            self.names.update({member: name} if name else {})  # its removal does not name it
+            self.names.update({member: name} if name else {})  # a later removal of the member has no name
         return request is None or compacted_before(request) <= self._revision
 
     def time_of(self, index: int) -> _Time:
+        """Return when the WAL first reached a raft index, or the last known time if the index is later."""
         place = bisect.bisect_left(self._times, (index,))
         return self._times[min(place, len(self._times) - 1)]
 
 
 class Reader:
-    """Collects the changes that are wanted from one or several parts of the log."""
+    """A collector for the wanted changes in parts of the WAL. ``total`` also counts matches beyond the limit."""
 
     def __init__(self, programs: t.Callable[[str], Programs], directory: str, wanted: Wanted) -> None:
-        """
-        :param programs: those that can read the snapshots of a version.
-        :param directory: for temporary data.
+        """Create a reader without any changes.
+
+        :param programs: a function that returns etcd binaries that can read the snapshots of a version.
+        :param directory: the directory for temporary data.
         """
         self._programs, self._directory, self._wanted = programs, directory, wanted
         self._names: dict[str, str] = {}
-        self._reached: dict[str, int] = {}  # the last entry of each cluster ID: logs of several members overlap
+        self._reached: dict[str, int] = {}  # the last index by cluster ID, because the WALs of members overlap
         self.changes: collections.deque[Effect] = collections.deque(maxlen=wanted.limit)
         self.total = 0
 
     @property
     def is_full(self) -> bool:
-        """Whether later changes are not wanted."""
+        """Whether the oldest changes are wanted and the limit is exceeded, so that reading can stop."""
         return self._wanted.oldest and self.total > self._wanted.limit
 
     def read(self, part: Part) -> None:
-        """Add the changes of a part of the log.
+        """Replay a part of the WAL, and add its matching changes to ``changes``.
 
-        :raises SnapshotError: it is damaged, or etcd does not start with it.
+        :raises SnapshotError: the part is damaged, or etcd does not start with it.
         """
         replay = part.replay
         programs = self._programs(replay.base.version)
@@ -216,8 +234,8 @@ class Reader:
             self._reached[replay.base.cluster_id] = replay.index
 
     def _skip(self, programs: Programs, replay: Replay, data_dir: str, reached: int) -> int:
-        """Let etcd apply what is from before the time that is wanted. Returns how far it is."""
-        since = self._wanted.since - _LOOK - 1  # names of pieces have whole seconds
+        """Replay the pieces from before the wanted time without reading their changes. Return the index reached."""
+        since = self._wanted.since - _LOOK - 1  # the names of pieces have whole seconds
         early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
         later = replay.pieces[len(early) :]
         last = committed(early[-1], later) if early and later else 0
@@ -228,8 +246,9 @@ class Reader:
         return reached
 
     def _begin(self, path: str) -> tuple[tuple[int, int], State, dict[bytes, int]]:
-        """Learn the members' names from a database if there is one yet. Returns up to which index and revision it goes,
-        its users, roles and members, and the leases of keys.
+        """Read the starting state from the database at ``path``, which may not exist yet, and record the member names.
+
+        Return the applied index and revision, the users, roles and members, and the lease of each key.
         """
         leases: dict[bytes, int] = {}
         if not os.path.exists(path):
@@ -240,11 +259,12 @@ class Reader:
             return database.applied(), State.of(database), leases
 
     def _learn_names(self, database: Database) -> None:
+        """Record the names of the members in a database."""
         members = {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
         self._learn({member_id: about.get("name", "") for member_id, about in members.items()})
 
     def _learn(self, names: t.Mapping[str, str]) -> None:
-        """Keep the names of members, also by what requests have of their IDs."""
+        """Record member names by ID, and by the last four digits of the ID, which is all that a request has."""
         for member_id, name in names.items():
             if name:
                 self._names.update({member_id: name, member_id.zfill(16)[-4:]: name})
@@ -258,7 +278,11 @@ class Reader:
         revision: int,
         leases: dict[bytes, int],
     ) -> t.Iterator[_Event]:
-        """What the requests have done, in order. ``done`` has the certainty of those that it is about."""
+        """Return the events that the requests caused, in WAL order.
+
+        :param done: the result of ``done_by`` for these requests.
+        :param revision: the revision before the first request.
+        """
         requests = [request for request in asked if request.id not in refusals.ids]
         all_writes = writes(revisions(database, since=revision + 1), self._wanted.prefixes)
         others = (
@@ -279,6 +303,7 @@ class Reader:
         )
 
     def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
+        """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``."""
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)
         for event in events:
@@ -304,6 +329,7 @@ class Reader:
             self.changes.append(self._with_keys(change, event.write, former, database) if event.write else change)
 
     def _is_wanted(self, event: _Event, moment: _Time) -> bool:
+        """Return whether an event matches the wanted kinds, time span, key prefixes and user."""
         wanted = self._wanted
         return (
             event.kind in wanted.kinds
@@ -315,6 +341,8 @@ class Reader:
     def _with_keys(
         self, change: Effect, write: Write, former: t.Mapping[KeyRevision, KeyRevision], database: Database
     ) -> Effect:
+        """Return ``change`` with the key changes of a write. ``former`` maps each to the key's previous revision."""
+
         def value(of: KeyRevision | None) -> str | None:
             if of is None or of.deleted or not self._wanted.values:
                 return None
@@ -330,6 +358,7 @@ class Reader:
 
 
 def _of_keys(made: t.Iterable[Made]) -> t.Iterator[_Event]:
+    """Convert writes and their requests to events. A write without a request has the index of the previous event."""
     index = 0
     for write, requests in made:
         index = requests[-1].entry if requests else index

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What an entry of etcd's log asks for, and which changes of keys it can have made. Pure.
+"""Decode the requests in WAL entries, and determine which key changes they can have made. This module does no I/O.
 
-An entry is a request as the member that took it has sent it to the others, or a change of the members. Whether it had
-an effect, and which branch of a transaction ran, is only in the database.
+An entry is either a client's request, as the receiving member proposed it to the other members, or a membership change.
+Only the database shows whether a request had an effect, and which branch of a transaction ran.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ KEYS, USERS, MEMBERS, ALARMS, COMPACTIONS = KINDS = ("keys", "users", "members",
 # Fields of etcd's InternalRaftRequest.
 _PUT, _DELETE, _TXN, _COMPACTION, REVOKE, _ALARM, _HEADER = 4, 5, 6, 7, 9, 10, 100
 _GRANT_PERMISSION, _REVOKE_PERMISSION = 1203, 1204
-# What requests with up to two names in their first fields have done.
+# The kind and the description of requests whose first two fields hold up to two names.
 _NAMED = {
     1000: (USERS, "authentication turned on"),
     1011: (USERS, "authentication turned off"),
@@ -42,17 +42,17 @@ _PERMISSIONS = ("read", "write", "read and write")
 _ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
 _MEMBER_CHANGES = {0: "added", 1: "removed", 2: "has other peer URLs", 3: "added as a learner"}
 OF_KEYS = {_PUT, _DELETE, _TXN, REVOKE}
-_BRANCHES = (2, 3)  # of a transaction
-PUBLISHED = 1301  # a member has told the others its name
-_PUBLISHED_BEFORE = re.compile(rb"/0/members/([0-9a-f]+)/attributes\Z")  # the same until etcd 3.5, a path of the API v2
-_OP_PUT, _OP_DELETE, _OP_TXN = 2, 3, 4  # in a branch
+_BRANCHES = (2, 3)  # the fields of a transaction for success and failure
+PUBLISHED = 1301  # the request with which a member publishes its name
+_PUBLISHED_BEFORE = re.compile(rb"/0/members/([0-9a-f]+)/attributes\Z")  # the same as a v2 request, up to etcd 3.5
+_OP_PUT, _OP_DELETE, _OP_TXN = 2, 3, 4  # the fields of an operation in a branch
 
 
 class Request(t.NamedTuple):
-    """``entry`` is its index in the log. ``body`` is the message in ``field``; that of a change of the members has the
-    field 0.
+    """A request in the WAL.
 
-    ``member`` are the last four digits of the ID of the member that took it.
+    ``entry`` is its raft index. ``field`` is its field number in etcd's ``InternalRaftRequest``, or 0 for a membership
+    change. ``body`` is the encoded message in that field.
     """
 
     entry: int
@@ -63,24 +63,25 @@ class Request(t.NamedTuple):
 
     @property
     def member(self) -> str:
+        """The last four hexadecimal digits of the ID of the member that received the request, or ``""``."""
         return format(self.id >> 48, "04x") if self.id else ""
 
     @property
     def ends_lease(self) -> bool:
-        """Whether it can be that of a lease that ended by itself: etcd does that as the user root."""
+        """Whether this may be the expiry of a lease, which etcd writes as a revocation by the user root."""
         return self.field == REVOKE and self.user in ("", "root")
 
     @property
     def by(self) -> str:
-        """The user who has sent it; empty if that is unknown."""
+        """The user who sent the request, or an empty string if that is unknown."""
         return "" if self.ends_lease else self.user
 
 
 class Write(t.NamedTuple):
-    """The first changes of a revision in their order.
+    """The key changes of one revision. ``changes`` has only the first changes of a large write, in order.
 
-    ``own`` are the first of those that somebody wants to see, of which there are ``total``. All these keys begin with
-    ``prefix``.
+    ``own`` has the first of the ``total`` changes that match the user's prefixes. ``prefix`` is the longest common
+    prefix of the matching keys.
     """
 
     revision: int
@@ -91,7 +92,7 @@ class Write(t.NamedTuple):
 
 
 def request_of(entry: Fields) -> Request | None:
-    """The request in an entry; ``None`` if it has none, or one of the former API."""
+    """Decode the request in a WAL entry. Return ``None`` for an entry without a request, or with a v2 request."""
     index, data = number(entry.get(3)), message(entry, 4)
     if number(entry.get(1)):
         return Request(index, number(fields(data).get(1)), "", 0, data)
@@ -101,12 +102,12 @@ def request_of(entry: Fields) -> Request | None:
         return None
     about = fields(header)
     field = next((field for field in request if field not in (1, _HEADER)), 0)
-    user = sys.intern(message(about, 2).decode())  # a long log has few, and many requests
+    user = sys.intern(message(about, 2).decode())  # a long WAL has many requests, but few users
     return Request(index, number(about.get(1)), user, field, message(request, field))
 
 
 def named_in(entry: Fields) -> tuple[str, str]:
-    """The ID and the name of a member that an entry is about; empty if it names none."""
+    """Return the ID and name of the member that an entry publishes or changes. Missing values are empty strings."""
     data = fields(message(entry, 4))
     published, former = fields(message(data, PUBLISHED)), _PUBLISHED_BEFORE.match(message(data, 3))
     if published:
@@ -118,15 +119,15 @@ def named_in(entry: Fields) -> tuple[str, str]:
 
 
 def compacted_before(request: Request) -> int:
-    """Up to which revision a request discards the history; 0 if it is another one."""
+    """Return the revision up to which a request compacts the history, or 0 if it is not a compaction."""
     return number(fields(request.body).get(1)) if request.field == _COMPACTION else 0
 
 
-# --- Changes of keys -------------------------------------------------------------------------------------------------
+# --- Changes of keys ---
 
 
 class Outcome(t.NamedTuple):
-    """Whether a request can have made a write, and whether it can have changed nothing before it."""
+    """Whether a request can have ``made`` the next write, and whether it can have changed nothing (``silent``)."""
 
     made: bool
     silent: bool
@@ -140,11 +141,11 @@ def outcome(
     *,
     accepted: bool = True,
 ) -> Outcome:
-    """What a request can have done if ``write`` is the next one.
+    """Determine whether a request can have made ``write``, the next write in the database, or can have changed nothing.
 
-    :param leases: the leases of keys before the write.
-    :param read: a part of the database, by position and size.
-    :param accepted: it is certain that etcd has not refused it.
+    :param leases: the lease of each key before the write.
+    :param read: a function that reads bytes from the database file by offset and size.
+    :param accepted: whether it is certain that etcd did not reject the request.
     """
     if request.field == REVOKE:
         lease = number(fields(request.body).get(1))
@@ -162,15 +163,19 @@ def outcome(
 
 
 def _is_always_accepted(request: Request) -> bool:
-    """Whether etcd can only refuse it for what the database would show, too, such as a lease that does not exist."""
+    """Return whether etcd can only reject a request for a reason that the database shows too, such as a missing lease.
+
+    That is true for requests of root or without a user, except for a put that needs an existing key.
+    """
     needs_key = request.field == _PUT and not {5, 6}.isdisjoint(fields(request.body))
     return request.user in ("", "root") and not needs_key
 
 
-Ends = t.Set[int]  # how many changes of a write can have been made by then
+Ends = t.Set[int]  # the possible numbers of a write's changes that the operations so far explain
 
 
 def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
+    """Advance each position in ``begins`` at which the write's next change matches this put. Drop the others."""
     put = fields(body)
     key, value, lease = message(put, 1), message(put, 2), number(put.get(3))
     return {
@@ -183,7 +188,7 @@ def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, i
 
 
 def _after_delete(body: bytes, write: Write, begins: Ends) -> Ends:
-    """It has deleted all keys of its range that existed."""
+    """Advance each position in ``begins`` past the write's consecutive deletions in this delete's key range."""
     asked = fields(body)
     keys = KeyRange(message(asked, 1), message(asked, 2))
     ends = set()
@@ -196,7 +201,7 @@ def _after_delete(body: bytes, write: Write, begins: Ends) -> Ends:
 
 
 def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
-    """Either branch can have run, also in the transactions within it."""
+    """Return the positions in the write's changes that either branch of a transaction can reach from ``begins``."""
     operations = list(parts(body))
     ends = set()
     for branch in _BRANCHES:
@@ -214,13 +219,13 @@ def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable
     return ends
 
 
-# --- What is no key --------------------------------------------------------------------------------------------------
+# --- Changes that concern no keys ---
 
 
 def described(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
-    """The kind of a request that changes no keys, and what it did; empty texts if that is of no interest.
+    """Return the kind and a description of a request that changes no keys, or two empty strings if it is not reported.
 
-    ``names`` are those of members by ID.
+    ``names`` are the member names by ID.
     """
     asked = fields(request.body)
     if request.field == 0:
@@ -245,6 +250,7 @@ def described(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
 
 
 def _member_change(change: Fields, names: t.Mapping[str, str]) -> str:
+    """Describe a membership change for users, such as ``member etcd3 added as a learner``."""
     member = format(number(change.get(3)), "x")
     about = json.loads(message(change, 4) or b"{}")
     name = about.get("name") or names.get(member) or ", ".join(about.get("peerURLs") or ()) or member

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The programs of etcd on a host, run for snapshots."""
+"""Find and run the binaries ``etcd``, ``etcdctl`` and ``etcdutl`` on a host, to take and restore snapshots."""
 
-# As a program, it has no AnsibleModule.run_command.
+# The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ from ..._machine.trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
 from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
 
-_TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # a call, and its place in the source
+_TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # the lines of a Go stack trace
 _REVISIONS = ("--bump-revision", "--mark-compacted")
 _LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
-_PATIENCE = "--command-timeout=15s"  # a backup should not fail since a host is busy; etcdctl waits 5 s by default
-_ENGINE_PATIENCE = 60.0  # seconds; a container engine answers soon, unless it hangs
-_UNUSED = 86400.0  # seconds after which copied programs that nobody has used are removed
+_PATIENCE = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
+_ENGINE_PATIENCE = 60.0  # a container engine answers much sooner, unless it hangs
+_UNUSED = 86400.0  # copied binaries that were not used for this long are removed
 _REPORTED = re.compile(r"etcd Version: (\S+)")
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
@@ -42,25 +42,31 @@ _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
 
 
 def program_path(name: str, path: str | None = None) -> str:
-    """Where a program is, also in directories that ``path``, or else the PATH of this process lacks, as with sudo.
+    """Return the path of an executable, or an empty string if it is not found.
 
-    Empty if there is none.
+    ``path``, by default this process's ``PATH``, is searched first. The usual directories follow, because sudo may have
+    removed some of them from ``PATH``.
     """
     return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
 
 
 def leave_network() -> None:
-    """Called in a child: only sockets in the file system remain. Users other than root need a namespace for that."""
+    """Move the calling child process into a new network namespace, in which it only reaches Unix sockets in files.
+
+    A user other than root also needs a new user namespace for that. If the kernel allows neither, nothing changes.
+    """
     unshare = ctypes.CDLL(None).unshare
     if unshare(_NEW_NETWORK):
         unshare(_NEW_USER | _NEW_NETWORK)
 
 
 class Programs:
-    """``etcd``, ``etcdctl`` and ``etcdutl`` of one release. ``environment`` has etcdctl's variables (``ETCDCTL_…``).
+    """The binaries ``etcd``, ``etcdctl`` and ``etcdutl`` of one release, and the connection that etcdctl uses.
 
-    ``data_dir`` is that of the member which they connect to, empty if that is unknown. ``image`` is the name of the one
-    that they were copied from, if any. ``owner`` has the IDs with which etcd and etcdutl run, see ``find_owner``.
+    :param environment: the ``ETCDCTL_*`` variables.
+    :param data_dir: the data directory of the member that etcdctl connects to, or an empty string if it is unknown.
+    :param image: the name of the container image that the binaries were copied from, if any.
+    :param owner: the user ID and group ID with which etcd and etcdutl run, see ``find_owner``.
     """
 
     def __init__(
@@ -76,18 +82,21 @@ class Programs:
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
         self.connection = dict(environment or {})
         variables = {**inherited, **self.connection}
-        # A snapshot is of one member.
+        # A snapshot must be requested from a single endpoint.
         self.endpoint = variables.get("ETCDCTL_ENDPOINTS", "").split(",")[0] or "http://127.0.0.1:2379"
-        # Members are connected to directly, as by all modules, also where downloads need a proxy.
+        # Connect to members directly, as all modules do, even if the host needs a proxy for downloads.
         self._environment = {**variables, "NO_PROXY": "*"}
 
     def path(self, name: str) -> str:
+        """Return the path of the binary with this name."""
         return os.path.join(self.directory, name)
 
     def ask(self, *words: str, endpoint: str = "") -> t.Any:
-        """What ``etcdctl`` answers, from JSON. Where some endpoints failed, the others' answers count.
+        """Run ``etcdctl`` with these arguments, and return its parsed JSON output.
 
-        :raises SnapshotError: there is no answer.
+        The exit code is ignored, so if some endpoints fail, the answers of the other endpoints are returned.
+
+        :raises SnapshotError: etcdctl printed no JSON.
         """
         code, out, problem = self._run("etcdctl", _PATIENCE, "-w", "json", *words, endpoint=endpoint)
         try:
@@ -97,33 +106,33 @@ class Programs:
 
     @property
     def version(self) -> str:
-        """The version that etcd reports; empty if it does not."""
+        """The version that ``etcd --version`` reports, or an empty string if it reports none."""
         match = _REPORTED.search(self._run_unprivileged("etcd", "--version")[1])
         return match.group(1) if match else ""
 
     def knows(self, value: str) -> bool:
-        """Whether etcd has a value for one of its settings."""
+        """Return whether ``etcd --help`` mentions ``value``, which shows that this release supports the value."""
         _code, out, problem = self._run_unprivileged("etcd", "--help")
         return value in out + problem
 
     def save(self, path: str, endpoint: str = "") -> None:
-        """Save a snapshot of the own member, or of the one at ``endpoint``. Clients of the member do not wait for it.
+        """Save a snapshot of the local member, or of the member at ``endpoint``. This does not block its clients.
 
-        :raises SnapshotError: it failed.
+        :raises SnapshotError: etcdctl failed.
         """
         code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint)
         if code:
             raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {reason_of(problem, code)}")
 
     def restore(self, path: str, data_dir: str, *options: str) -> None:
-        """Create a data directory from a snapshot, whose checksum is verified.
+        """Create a data directory from a snapshot, and verify the snapshot's checksum.
 
-        Options for revisions are left out where the program is too old for them, as that of 3.4 is. The parent of
-        ``data_dir`` must be private, see ``scratch_directory``.
+        The options ``--bump-revision`` and ``--mark-compacted`` are dropped if the binary is too old for them, as in
+        etcd 3.4. The parent of ``data_dir`` must be private, see ``scratch_directory``.
 
-        :raises SnapshotError: the snapshot is damaged, or there is no space.
+        :raises SnapshotError: the snapshot is damaged, or there is not enough disk space.
         """
-        program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can do it
+        program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can restore
         with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(data_dir)) as scratch:
             output = os.path.join(scratch, "output")
             os.mkdir(output, 0o700)
@@ -146,6 +155,7 @@ class Programs:
             raise SnapshotError(f"{path} cannot be restored: {reason_of(problem, code)}")
 
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
+        """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
@@ -153,7 +163,10 @@ class Programs:
         return done.returncode, done.stdout, done.stderr
 
     def _run_unprivileged(self, name: str, *words: str, shared: t.Iterable[Shared] = ()) -> tuple[int, str, str]:
-        """Run a binary as ``owner``. That user can read its environment, so it inherits no variables."""
+        """Run a binary as ``owner``, and return its exit code, stdout and stderr.
+
+        The process inherits no variables, because that user can read its environment.
+        """
         with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
             done = run(
                 [self.path(name), *words],
@@ -169,6 +182,7 @@ class Programs:
 
     @contextlib.contextmanager
     def _reporting(self, name: str, subcommand: str) -> t.Iterator[None]:
+        """Convert a binary's failure to start, or its timeout, in the ``with`` block to ``SnapshotError``."""
         try:
             yield
         except OSError as error:
@@ -178,7 +192,9 @@ class Programs:
 
 
 def require_trusted_binary(path: str) -> None:
-    """Verify that root can run a binary. etcdctl runs as root, because it reads the client key and gets the password.
+    """Check that only root can change a binary, if this process runs as root.
+
+    etcdctl runs as root, because it reads the client key and receives the password.
 
     :raises SnapshotError: another user can change the binary.
     :raises OSError: the path cannot be examined.
@@ -191,9 +207,11 @@ def require_trusted_binary(path: str) -> None:
 
 
 def programs_of(config_dir: str) -> Programs:
-    """The programs of an instance, with the connection that its ``etcdctl.env`` describes.
+    """Return the etcd binaries of an instance, with the connection from its ``etcdctl.env``.
 
-    :raises SnapshotError: it has none.
+    For a container instance, the binaries are first copied from its image.
+
+    :raises SnapshotError: no instance is installed in ``config_dir``.
     """
     release, container = os.path.join(config_dir, "release"), {}
     if not os.path.isdir(release):
@@ -207,24 +225,30 @@ def programs_of(config_dir: str) -> Programs:
 
 
 def scheduled_programs(path: str, config: t.Mapping[str, t.Any]) -> Programs:
-    """The programs for a timer, whose configuration is at ``path``: those that it names, or those of the instance."""
+    """Return the binaries for scheduled backups: the binaries that ``config`` names, or else those of the instance.
+
+    ``config`` is the content of ``backup.json``, and ``path`` is its path.
+    """
     if config.get("programs"):
         return Programs(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
     return programs_of(os.path.dirname(path))
 
 
 def _login() -> dict[str, str]:
+    """Return ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD`` from this process's environment, as far as they are set."""
     return {name: os.environ[name] for name in _LOGIN if name in os.environ}
 
 
 def copied_programs(image: str, config_dir: str) -> str:
-    """The directory with the programs of an image, which are copied out of it once.
+    """Return the directory below ``config_dir`` with the etcd binaries of an image, copying them on first use.
 
-    :raises SnapshotError: no container engine has the image, or it has no such programs.
+    Copies from other images that were not used for a day are removed.
+
+    :raises SnapshotError: no container engine has the image, or the image lacks etcd or etcdctl.
     """
     directory = os.path.join(config_dir, "programs", re.sub(r"[^A-Za-z0-9.]+", "-", image)[:80])
     if os.path.isdir(directory) and not _has_empty_file(directory):
-        with contextlib.suppress(OSError):  # whoever may only read them
+        with contextlib.suppress(OSError):  # this user may only have read access
             os.utime(directory)
             _remove_unused(os.path.dirname(directory))
         return directory
@@ -257,7 +281,9 @@ def copied_programs(image: str, config_dir: str) -> str:
 
 
 def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
-    """Have systemd copy the binaries of the instance's image, because podman cannot work in a unit's sandbox.
+    """Copy the binaries of the instance's image in a transient systemd unit, and return ``directory``.
+
+    podman cannot work in the sandbox of the backup units.
 
     :raises SnapshotError: the binaries were not copied.
     """
@@ -287,7 +313,7 @@ def _has_empty_file(directory: str) -> bool:
 
 
 def _make_root_owned(directory: str) -> None:
-    """Replace the owners and modes that copied binaries had in their image, because root runs etcdctl."""
+    """Give the copied binaries to the current user with mode 0755, because root runs etcdctl."""
     for entry in os.scandir(directory):
         if entry.is_file(follow_symlinks=False):
             os.chown(entry.path, os.geteuid(), os.getegid())
@@ -295,16 +321,16 @@ def _make_root_owned(directory: str) -> None:
 
 
 def _remove_unused(directory: str) -> None:
-    """Remove the programs of images that have not been used for a day, such as those from before an upgrade."""
+    """Remove the copies of binaries that were not used for a day, such as the copies from before an upgrade."""
     for copy in os.scandir(directory):
         if time.time() - copy.stat().st_mtime > _UNUSED:
             shutil.rmtree(copy.path, ignore_errors=True)
 
 
 def _engine(name: str, *words: str) -> tuple[int, str]:
-    """Exit code and output of a container engine, which is ended when nothing moves any more.
+    """Run ``podman`` or ``docker``, and return the exit code and stdout.
 
-    :raises SnapshotError: it was.
+    :raises SnapshotError: the command made no progress for a minute, and was terminated.
     """
     try:
         done = run([name, *words], _ENGINE_PATIENCE)
@@ -315,12 +341,18 @@ def _engine(name: str, *words: str) -> tuple[int, str]:
 
 
 def variables_in(path: str) -> dict[str, str]:
-    """The variables in an environment file; none if it cannot be read. What shells insert in theirs is left out."""
+    """Parse an environment file. Return an empty dictionary if the file is missing or unreadable.
+
+    Shell syntax in a file that shells source is ignored: ``export``, and a trailing ``${...}`` expansion.
+    """
     return parse(re.sub(r'(?m)^export |",\$\{.*', "", read_text(path)))
 
 
 def reason_of(problem: str, code: int) -> str:
-    """The last message of a program, without what surrounds it in etcd's log."""
+    """Extract the last error message from a binary's stderr (``problem``), as a sentence.
+
+    Stack traces and the JSON of etcd's log format are removed. Without any output, the exit code is reported.
+    """
     lines = [line.strip() for line in _TRACE.sub("", problem).splitlines() if line.strip()]
     last = lines[-1] if lines else f"exit code {code}"
     with contextlib.suppress(ValueError, AttributeError):

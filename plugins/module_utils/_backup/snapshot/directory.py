@@ -24,9 +24,10 @@ LOCK_TIMEOUT_SECONDS = 6 * 3600.0  # fetching a large snapshot from a repository
 
 
 def is_safe(path: str) -> bool:
-    """Return whether only root can change what ``path`` leads to.
+    """Return whether only root can change the directory that ``path`` leads to.
 
-    A share may store root's files under another owner (``root_squash``, ``uid=``). That owner counts as root there.
+    A network share may store root's files under another owner (``root_squash``, ``uid=``). That owner counts as root
+    there.
     """
     untrusted = find_untrusted(path)
     if untrusted is None:
@@ -57,7 +58,7 @@ def is_safe(path: str) -> bool:
 def verify_directory(path: str, service_user: str = "") -> bool:
     """Verify a backup directory without changing it. Return whether ``make_directory`` has to give it to root.
 
-    :raises Refused: a user other than root and ``service_user`` can change the directory, or anybody but root can
+    :raises Refused: a user other than root and ``service_user`` can change the directory, or a user other than root can
         change a directory above it.
     """
     untrusted = None if is_safe(path) else find_untrusted(path)
@@ -70,7 +71,7 @@ def verify_directory(path: str, service_user: str = "") -> bool:
 
 
 def make_directory(path: str, service_user: str = "") -> None:
-    """Create a backup directory, or verify it. A directory of ``service_user`` is given to root.
+    """Create a backup directory, or verify an existing directory. If ``service_user`` owns it, give it to root.
 
     :raises SnapshotError: another user can change the directory, or it cannot be created.
     """
@@ -92,7 +93,7 @@ def service_user_of(owner: tuple[int, int] | None) -> str:
 
 @contextlib.contextmanager
 def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
-    """Let only one process at a time work in a backup directory, and remove what killed processes have left.
+    """Hold the lock of a backup directory for a ``with`` block, and remove the partial files of killed processes.
 
     :raises SnapshotError: the directory is missing, another user can change it, or the lock is not released in time.
     """
@@ -114,7 +115,7 @@ def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
 
 
 def _reclaim_content(path: str) -> None:
-    """Take the lock and the WAL archives away from the previous owner of a backup directory."""
+    """Remove the lock file of a backup directory's previous owner, and give the WAL archives to the current user."""
     for name in list_directory(path):
         entry = os.path.join(path, name)
         status = os.lstat(entry)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots in a directory: their descriptions, checksums, and which of them are kept."""
+"""List, verify, store and prune the snapshots in a backup directory."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from ..._machine.owner_files import open_file, read_file
 PARTIAL = ".partial-"
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
 _BLOCK = 1 << 20
-_RESERVE = 128 << 20  # bytes; a member on the same disk allocates two files of its log in advance
+_RESERVE = 128 << 20  # a member on the same disk preallocates two WAL files
 DAMAGED = "{} is damaged: its checksum does not match. Use another snapshot."
 
 
-RESTORED_FROM = "the cluster was restored from it"  # the problem of one that no repository has
+RESTORED_FROM = "the cluster was restored from it"  # marks a restore's snapshot, which is in no repository
 
 
 class SnapshotError(QuorumError):
@@ -33,17 +33,25 @@ class SnapshotError(QuorumError):
 
 
 class RepositoryMissing(SnapshotError):
-    """There is no repository, or before restic 0.17 perhaps no connection. The message is restic's reason."""
+    """The restic repository does not exist. The message is restic's reason.
+
+    Before restic 0.17, the cause may also be a failed connection.
+    """
 
 
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
-    """What is known about a snapshot; kept as JSON beside the file.
+    """The description of a snapshot, which is stored as JSON next to the snapshot file.
 
-    ``cluster_id`` is empty if it was made from an archived log. ``time`` is in seconds since the epoch, ``size`` in
-    bytes. ``hash`` is etcd's HashKV at ``revision``. ``proven``: the members had the same; else ``problem`` is why that
-    is unknown. ``former_ids`` are the IDs that the cluster had before it was restored, and ``members`` its members then
-    with their peer URLs; both are empty in what released versions have stored.
+    * ``cluster_id``: empty if the snapshot was created from a WAL archive.
+    * ``time``: in seconds since the epoch.
+    * ``size``: in bytes.
+    * ``hash``: etcd's HashKV at ``revision``.
+    * ``proven``: whether the snapshot is verified, because the members had the same hash. If not, ``problem`` says why.
+    * ``former_ids``: the IDs that the cluster had before it was restored.
+    * ``members``: the peer URLs of the members at that time, by name.
+
+    ``former_ids`` and ``members`` are empty in descriptions from earlier releases.
     """
 
     path: str
@@ -62,14 +70,14 @@ class Snapshot:
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """All IDs that the cluster had until then, the last one first."""
+        """All IDs that the cluster had up to this snapshot, the most recent ID first."""
         return tuple(filter(None, (self.cluster_id, *self.former_ids)))
 
 
 def verify(path: str) -> None:
-    """Verify the checksum at the end of a snapshot.
+    """Verify the SHA-256 checksum at the end of a snapshot file.
 
-    :raises SnapshotError: it is damaged or incomplete.
+    :raises SnapshotError: the file is damaged, incomplete or unreadable.
     """
     digest = hashlib.sha256()
     try:
@@ -87,12 +95,12 @@ def verify(path: str) -> None:
 
 
 def space_for(size: int) -> int:
-    """How much must be free for a file of this size, so that a member on the same disk can go on."""
+    """Return the free bytes needed for a file of ``size`` bytes, including a reserve for a member on the same disk."""
     return size + min(size, _RESERVE)
 
 
 def is_whole(path: str) -> bool:
-    """Whether ``verify`` accepts it."""
+    """Return whether a snapshot file is readable and has a valid checksum."""
     try:
         verify(path)
     except SnapshotError:
@@ -101,7 +109,10 @@ def is_whole(path: str) -> bool:
 
 
 def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
-    """The snapshots in a directory, of one cluster or all, newest first. Files without a description do not count."""
+    """List the snapshots in a directory, newest first: all of them, or only those with the cluster name ``cluster``.
+
+    A file is ignored if it has no valid description, or a different size than its description says.
+    """
     described = []
     for name in list_directory(directory):
         if not name.endswith(".db.json") or name.startswith("."):
@@ -115,10 +126,12 @@ def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
 
 
 def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
-    """Remove snapshots of a cluster that are older than ``keep`` seconds, but never the newest ``least``, nor the
-    newest proven one. ``newest`` is one of the cluster; what others have there stays.
+    """Delete a cluster's snapshots that are older than ``keep`` seconds, and return their paths.
 
-    With a clock that is far ahead, all look old. Then a new one replaces only the oldest.
+    ``newest`` is a snapshot that identifies the cluster. The snapshots of other clusters stay. So do the newest
+    ``least`` snapshots, the newest verified snapshot, and the verified snapshot with the highest revision.
+
+    If the clock has jumped far ahead, all snapshots look old. In that case only the oldest snapshot is deleted.
     """
     newest_first = _of_any_name(directory, newest, now - keep)
     least = least_kept([snapshot.time for snapshot in newest_first], keep, now, least)
@@ -131,14 +144,15 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     old = [snapshot.path for snapshot in newest_first if now - snapshot.time > keep and snapshot.path not in kept]
     for path in old:
         for file in (path, f"{path}.json"):
-            remove_file(file)  # another process has removed it
+            remove_file(file)  # another process may have removed it already
     return old
 
 
 def least_kept(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
-    """How many snapshots with these times to keep at least: all but the oldest after a clock was set far ahead.
+    """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 
-    That leaves an unusual gap of more than ``keep`` seconds between two times, which ended less than that ago.
+    A clock that was set far ahead leaves an unusual gap of more than ``keep`` seconds between two times. Such a gap
+    counts until ``keep`` seconds after its end.
     """
     gaps = [later - earlier for later, earlier in zip(newest_first, newest_first[1:])]
     usual = sorted(gaps)[(len(gaps) - 1) // 2] if gaps else 0
@@ -148,9 +162,10 @@ def least_kept(newest_first: t.Sequence[float], keep: float, now: float, least: 
 
 
 def _of_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapshot]:
-    """The snapshots of a cluster, newest first, with those from before it was renamed.
+    """List the snapshots of the cluster that took ``newest``, newest first, including snapshots from before a rename.
 
-    A name that still has snapshots from ``since`` then is one of a cluster that was copied with its IDs.
+    Another name that has snapshots from the time ``since`` or later is still in use. It belongs to a cluster that was
+    copied with its IDs, and its snapshots are omitted.
     """
     taken = list(of_cluster(newest.ids, snapshots(directory)))
     last_by_name = {snapshot.cluster: snapshot.time for snapshot in reversed(taken)}
@@ -159,8 +174,9 @@ def _of_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapsho
 
 
 def of_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.Iterator[Snapshot]:
-    """The snapshots of a cluster with one of these IDs, whatever it is called. Later ones know those from before a
-    restore.
+    """Yield the snapshots of the cluster that had one of ``ids``, whatever the cluster's name is.
+
+    Each matching snapshot adds its previous IDs to the search, so snapshots from before a restore are found too.
     """
     own_ids = set(ids)
     for snapshot in newest_first:
@@ -170,9 +186,10 @@ def of_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.It
 
 
 def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
-    """Move a snapshot to its directory, its description first: only both together count.
+    """Move a snapshot file into ``directory``, write its description, and return the snapshot with its new path.
 
-    Its name has the cluster's ID if it is of a moment, or if another cluster has one there of the same name and second.
+    The description is written first, and the snapshot only counts once both files exist. The cluster ID is appended to
+    the file name if the snapshot comes from a WAL replay, or if another cluster has a snapshot with the same file name.
     """
     target_path = os.path.join(directory, os.path.basename(snapshot.path))
     of_others = {other.path for other in snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
@@ -186,7 +203,11 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
 
 
 def plain_name(name: str) -> str:
-    """A name as part of a file's name. Names in other scripts would all look the same, so they get a digest."""
+    """Convert a cluster or member name to a string that is safe in file names.
+
+    Characters other than ASCII letters, digits, ``.`` and ``_`` become ``_``. If any character but ``-`` is replaced, a
+    digest is appended, because names in non-Latin scripts would otherwise all look the same.
+    """
     plain = re.sub(r"[^A-Za-z0-9._]+", "_", name).strip(".")
     if re.search(r"[^A-Za-z0-9._-]", name) or not plain:
         return f"{plain.strip('_')[:60]}_{hashlib.sha256(name.encode()).hexdigest()[:8]}".lstrip("_")

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Files with metrics, for the textfile collector of node_exporter."""
+"""Write backup metrics to files for the textfile collector of node_exporter.
+
+In all functions, ``config`` is the content of an instance's ``backup.json``.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +28,12 @@ Config = t.Mapping[str, t.Any]
 _INTERFERENCE = (errno.EISDIR, errno.EEXIST, errno.ENOENT, errno.ENOTDIR)
 _MAX_FILE_BYTES = 1 << 20
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----([^-]+)")
-# The times from and until which a certificate is valid, as DER has them: YYMMDDHHMMSSZ, or with four digits for years.
+# A certificate's validity period in DER: two times as YYMMDDHHMMSSZ, or with a four-digit year.
 _VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d{12}Z)|\x18\x0f(\d{14}Z))", re.DOTALL)
 
 
 def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
-    """Write the metrics of a snapshot. ``config`` is that of an instance's timer, here and below."""
+    """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics."""
     values = {
         "last_success_timestamp_seconds": snapshot.time,
         "size_bytes": snapshot.size,
@@ -41,7 +44,7 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
-    """Write when the first of an instance's certificates expires."""
+    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them."""
     ends = [certificate_end(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
@@ -50,7 +53,7 @@ def write_certificate_metrics(config: Config, config_dir: str) -> None:
 
 
 def certificate_end(path: str) -> float:
-    """When the first certificate in a PEM file expires, in seconds since the epoch; 0 if there is none."""
+    """Return when the first certificate in a PEM file expires, in seconds since the epoch, or 0 if there is none."""
     with contextlib.suppress(OSError, ValueError):
         blocks = _PEM.findall(read_file(path, _MAX_FILE_BYTES).decode(errors="replace"))
         validity = _VALIDITY.search(base64.b64decode(blocks[0])) if blocks else None
@@ -63,12 +66,13 @@ def certificate_end(path: str) -> float:
 def write_gauges(
     config: Config, subject: str, values: t.Mapping[str, float], cluster_id: str = "", *, strict: bool = False
 ) -> None:
-    """Write a file for the textfile collector of node_exporter, if its directory exists.
+    """Write ``values`` as the gauges ``etcd_SUBJECT_NAME`` to the instance's metrics file, if its directory exists.
 
-    Others may have the cluster's name. On one host, the service tells them apart, and elsewhere the ID.
+    Several clusters may have the same name. The label ``service`` distinguishes them on one host, and the label
+    ``cluster_id`` across hosts.
 
-    The exporter's user may own the directory. What that user puts there must not stop backups, so such an error
-    is only logged, unless the call is ``strict``.
+    The exporter's user may own the directory. Files that this user puts there must not stop backups, so errors that
+    they cause are only logged, unless the call is ``strict``.
     """
     directory = config["metrics"]
     if not os.path.isdir(directory):
@@ -86,7 +90,7 @@ def write_gauges(
             with create_entry(descriptor, f"{name}.new", 0o644) as stream:
                 stream.write("".join(lines).encode())
                 stream.flush()
-                os.fsync(stream.fileno())  # or a power cut could leave an empty file, and no alert would fire
+                os.fsync(stream.fileno())  # otherwise a power cut could leave an empty file, and no alert would fire
             remove_metrics(config, subject, except_file=name)
             os.replace(f"{name}.new", name, src_dir_fd=descriptor, dst_dir_fd=descriptor)
     except OSError as error:
@@ -96,9 +100,13 @@ def write_gauges(
 
 
 def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_file: str = "") -> None:
-    """Remove what an instance has written, except a file by its name or the files of the cluster ID ``except_of``.
+    """Remove an instance's metrics files for these subjects.
 
-    Released versions had a file for each name of a cluster and a member, and no label but the name.
+    Files of earlier releases are removed too. Those releases wrote a file for each cluster name and member name, with
+    ``cluster`` as the only label.
+
+    :param except_of: keep the files with this cluster ID.
+    :param except_file: keep the file with this name.
     """
     cluster = config["cluster"]
     released = [f"{{cluster={label}}}" for label in (_label(cluster), json.dumps(cluster))]  # the latter: 1.0.0
@@ -121,10 +129,11 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
 
 
 def _file(config: Config, subject: str) -> str:
+    """Return the name of an instance's metrics file for a subject."""
     return f"etcd_{subject}_{config.get('service', '')}.prom"
 
 
 def _label(value: str) -> str:
-    """The value of a label in Prometheus' text format."""
+    """Quote and escape a label value for the Prometheus text format."""
     escaped = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
     return f'"{escaped}"'

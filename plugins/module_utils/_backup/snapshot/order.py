@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Order backups by how far the cluster had come, because clocks can be wrong.
+"""Order backups by the cluster's raft state instead of their timestamps, because clocks can be wrong.
 
 Within one cluster ID, the revision and the raft index decide. A restore gives the cluster a new ID, and the backups
-with the new ID are newer than all backups with the previous IDs. Timestamps only decide where the WAL cannot.
+with the new ID are newer than all backups with the previous IDs. Timestamps only decide where the raft state cannot.
 """
 
 from __future__ import annotations
@@ -37,7 +37,10 @@ class RaftState(t.NamedTuple):
 
 
 class Age(t.NamedTuple):
-    """What a backup is ordered by. ``ids`` are the IDs that its cluster had until then, the last ID first."""
+    """The values by which a backup is ordered.
+
+    ``ids`` are the IDs that its cluster had until then, the last ID first.
+    """
 
     ids: t.Sequence[str]
     state: RaftState
@@ -53,7 +56,7 @@ def read_state(snapshot: Snapshot) -> RaftState:
 
 
 def is_in_future(timestamp: float, now: float) -> bool:
-    """Return whether a timestamp comes from a clock that was ahead."""
+    """Return whether a timestamp is more than ``CLOCK_SKEW_SECONDS`` after ``now``, as from a clock that was ahead."""
     return timestamp > now + CLOCK_SKEW_SECONDS
 
 
@@ -79,7 +82,10 @@ def sort_newest_first(backups: t.Iterable[T], age_of: t.Callable[[T], Age]) -> l
 
 
 def _sort_by_state(group: t.Sequence[tuple[Age, T]]) -> list[tuple[Age, T]]:
-    """Sort the backups of one cluster ID. A backup with an unknown state follows the backup that was taken before."""
+    """Sort the backups of one cluster ID by raft state, newest first.
+
+    A backup with an unknown state counts as slightly newer than the backup that was taken before it.
+    """
     keyed: list[tuple[RaftState, int, tuple[Age, T]]] = []
     state = RaftState()
     for age, backup in sorted(group, key=lambda pair: pair[0].time):

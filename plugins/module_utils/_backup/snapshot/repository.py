@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Verify that a restic repository is the cluster's, before storing anything in it.
+"""Verify that a restic repository is the cluster's own repository before anything is stored in it.
 
-A share that is not mounted, an emptied bucket and a mistyped place all look as before the first backup. So the cluster
-itself remembers the ID of the repository at each place: every member can read it there, also a new one.
+An unmounted share, an emptied bucket and a mistyped location all look like the state before the first backup. The
+cluster therefore stores the ID of the repository at each location in an etcd key, where even a new member can read it.
 """
 
 from __future__ import annotations
@@ -38,20 +38,20 @@ _IF_OTHER = f"{_BRING_BACK} To use this repository from now on, run {_ACCEPT}."
 _ELSEWHERE = "Correct the place. To begin another one there on purpose, run restic init."
 _KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
 _REPOSITORY_ID = re.compile("[0-9a-f]{64}")
-_MAX_KEYS = 200  # limits the memory that keys of clients can take
-_LOOK = 20.0  # seconds for which a repository may be silent during a run
+_MAX_KEYS = 200  # limits the memory use if clients write many keys with this prefix
+_LOOK = 20.0  # how long a repository may be unresponsive during a run
 
 
 @contextlib.contextmanager
 def storing(
     repository: Restic, programs: Programs, note: str, *, metrics: Config | None = None, new: bool = False
 ) -> t.Iterator[None]:
-    """Store something in the cluster's repository, and note whether that succeeds.
+    """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
-    :param note: see ``note_of``.
-    :param metrics: the configuration of the timer, for its metrics.
-    :param new: whether another repository than before is accepted, or created.
-    :raises SnapshotError: it is not the cluster's repository.
+    :param note: the path of the file that records the outcome, see ``note_of``.
+    :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
+    :param new: accept a different repository than before, or create a missing repository.
+    :raises SnapshotError: the repository is not the cluster's own.
     """
     try:
         identity = verify(repository, programs, begun=bool(stored(note).time), used=_used_id(note), new=new)
@@ -65,9 +65,10 @@ def storing(
 
 
 def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs, *, check_mode: bool) -> str:
-    """Why backups cannot be stored with other variables of restic; empty if they can, or if that is not known.
+    """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
-    The host notes this as if it had failed, instead of what it has noted with the former ones.
+    Outside check mode, the result replaces the problem that the host recorded with the previous variables, as if a
+    backup had been attempted.
     """
     note = note_of(config["directory"], config["cluster"], config["config_dir"])
     former, problem = stored(note), ""
@@ -78,7 +79,8 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
             if exists and not check_mode:
                 repository.verify_writable()
         except SnapshotError as error:
-            problem = "" if Restic.OTHER_KEY.search(str(error)) else str(error)  # several hosts are creating it
+            # several hosts are creating the repository
+            problem = "" if Restic.OTHER_KEY.search(str(error)) else str(error)
     if not check_mode:
         remove_metrics(config, "repository")
         if (former.problem or problem) and is_safe(config["directory"]):
@@ -88,6 +90,7 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
 
 
 def _id_file(note: str) -> str:
+    """Return the path of the hidden file next to ``note`` that holds the ID of the last used repository."""
     directory, name = os.path.split(note)
     return os.path.join(directory, f".{name}.id")
 
@@ -98,6 +101,7 @@ def _used_id(note: str) -> str:
 
 
 def _note(outcome: Stored, note: str, metrics: Config | None) -> None:
+    """Write the outcome of an attempt to store a backup to the file ``note``, and to the metrics if configured."""
     write_whole(note, json.dumps(outcome), 0o644)
     if metrics:
         values = {"stored_timestamp_seconds": outcome.time, "failed": bool(outcome.problem)}
@@ -107,15 +111,16 @@ def _note(outcome: Stored, note: str, metrics: Config | None) -> None:
 def verify(
     repository: Restic, programs: Programs, *, begun: bool, used: str = "", new: bool = False, looks: bool = False
 ) -> str:
-    """Verify that a repository is the one that the cluster remembers. Only the first backup of all creates one.
+    """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
 
-    Returns the ID of the repository, or an empty string if there is none yet.
+    The cluster's very first backup creates the repository. The ID is written to the cluster if it is new.
 
-    :param begun: whether this host has stored backups before, if only at another place.
+    :param begun: whether this host has stored backups before, even at another location.
     :param used: the ID of the repository that this host has last used. That repository is accepted whatever the cluster
         remembers, because clients can write the cluster's keys.
-    :param looks: whether only to look, and to create and remember nothing.
-    :raises SnapshotError: there is another one, or none.
+    :param new: accept a different repository than before, or create a missing repository.
+    :param looks: only check, without creating a repository or writing its ID.
+    :raises SnapshotError: the repository is missing, or is a different repository.
     """
     location = repository.place
     key = KEYS + hashlib.sha256(location.encode()).hexdigest()[:16]
@@ -136,12 +141,13 @@ def verify(
             return present
         raise SnapshotError(f"{location} has another restic repository than before: {present[:8]}. {_IF_OTHER}")
     if present != remembered and known is not None and not looks:
-        with contextlib.suppress(SnapshotError):  # such as while the database is full
+        with contextlib.suppress(SnapshotError):  # for example while the database is full
             programs.ask("put", key, present)
     return present
 
 
 def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None, remembered: str) -> str:
+    """Return the error message for a missing repository, depending on which repositories the cluster remembers."""
     if known is None:
         return f"There is no restic repository at {location}, and it is not known whether the cluster has one: {reason}"
     if known and not remembered:
@@ -152,7 +158,7 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
 
 
 def _remembered(programs: Programs) -> dict[str, str] | None:
-    """The IDs of the repositories that the cluster has, by their keys; ``None`` if no member answers.
+    """Return the repository IDs that are stored in the cluster, by etcd key, or ``None`` if the member does not answer.
 
     Clients can write these keys, too. Entries that are not in the collection's format are ignored.
     """
@@ -165,4 +171,5 @@ def _remembered(programs: Programs) -> dict[str, str] | None:
 
 
 def _decode(encoded: str) -> str:
+    """Decode a Base64 key or value from etcdctl's JSON to a string."""
     return base64.b64decode(encoded).decode(errors="replace")

@@ -2,9 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots and archived logs in a restic repository."""
+"""Store snapshots and WAL archives in a restic repository.
 
-# As a program, it has no AnsibleModule.run_command.
+To avoid confusion with etcd's snapshots, a restic snapshot is called an *entry* here.
+"""
+
+# The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -34,10 +37,10 @@ from .unprivileged import end_with_parent
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
 _DAY = 86400.0
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
-_MACHINE = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # copies of a machine differ in the second one
-_OWNER = "cluster="  # begins a tag for each ID of the cluster; the first releases have none
-# Begins an exclude pattern that matches no file, and that `restic snapshots` lists. A tag that differs for each entry
-# would make `restic forget --group-by host,tags` keep all entries.
+_MACHINE = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
+_OWNER = "cluster="  # prefix of the tag for each ID of the cluster; entries of early releases have no such tag
+# Numbers are stored with an entry as an exclude pattern with this prefix, which matches no file and which `restic
+# snapshots` lists. A tag that differs for each entry would make `restic forget --group-by host,tags` keep all entries.
 _NUMBERS = "quorum.etcd.state="
 _NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
 
@@ -56,25 +59,27 @@ def numbers_in(entry: Entry) -> tuple[int, ...]:
 
 
 def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
+    """Return the ``restic backup`` arguments that store these numbers with the entry, see ``numbers_in``."""
     return ["--exclude", _NUMBERS + "_".join(map(str, numbers))] if numbers else []
 
 
 def names_repository(environment: t.Mapping[str, t.Any]) -> bool:
-    """Whether restic's variables say where its repository is."""
+    """Return whether the environment variables set the location of a restic repository."""
     return any(environment.get(name) for name in ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"))
 
 
 class Restic:
-    """A restic repository, configured by its usual variables (``RESTIC_REPOSITORY``, ``RESTIC_PASSWORD``, …).
+    """A restic repository, configured by restic's usual variables (``RESTIC_REPOSITORY``, ``RESTIC_PASSWORD``, …).
 
-    Clusters may share it. While others have locked it, restic is called again, until the lock was not renewed for
-    ``patience`` seconds. A call has no limit, but ends when nothing has moved for ``silence`` seconds.
+    Clusters may share a repository. While another process holds a lock, calls are retried until the same lock has been
+    seen for ``patience`` seconds without a renewal. A call has no overall timeout, but is terminated after ``silence``
+    seconds without progress.
 
-    An HTTP proxy among the variables replaces that of the login.
+    Proxy variables in ``environment`` replace the proxy variables of this process, in upper and lower case.
     """
 
     _TAG, _LOG = "quorum.etcd", "quorum.etcd.log"
-    _MISSING = 10  # exit code since restic 0.17, before it there is only the question
+    _MISSING = 10  # the exit code since restic 0.17; older versions only print the question below
     _QUESTION = "Is there a repository at the following location?"
     # What the back ends answer for a missing file: local, sftp, rest and rclone, S3, Azure, Google, Swift and B2.
     _NOT_FOUND = re.compile(
@@ -85,9 +90,9 @@ class Restic:
     _LOCKED = "already locked"
     _HOLDER = re.compile(r"already locked.* PID (\d+) on (\S+) by (?:.*\n)*storage ID (\w+)")
     _STALE = re.compile(r"\((\d+h|[345]\dm)[^)]* ago\)")  # restic renews its locks every five minutes
-    _RETRIED = re.compile("returned error, retrying after [^:]*: (.*)")  # restic goes on for 15 minutes
-    OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until one that others have added is removed
-    _SETTLED = 5.0  # seconds after which nobody else is about to create the repository, too, on a machine at rest
+    _RETRIED = re.compile("returned error, retrying after [^:]*: (.*)")  # restic retries for 15 minutes
+    OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until the key of another host is removed
+    _SETTLED = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
     _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
     _IN_URL = re.compile("(//[^/@]*:)[^/@]+@")
 
@@ -100,9 +105,9 @@ class Restic:
         patience: float = 600.0,
         silence: float = 120.0,
     ) -> None:
-        own = {name.lower() for name in environment}  # of a proxy, restic reads both spellings
+        own = {name.lower() for name in environment}  # restic reads proxy variables in both cases
         inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
-        given = {name: str(value) for name, value in environment.items()}  # YAML has numbers, too
+        given = {name: str(value) for name, value in environment.items()}  # values from YAML may be numbers
         self._environment = {**inherited, "RESTIC_PROGRESS_FPS": "0", **given}
         self._program = program_path(program, self._environment.get("PATH")) or program
         self._patience, self._silence = patience, silence
@@ -112,9 +117,9 @@ class Restic:
 
     @property
     def place(self) -> str:
-        """Where the repository is, without a login.
+        """The location of the repository, without the credentials that a URL may contain.
 
-        :raises SnapshotError: the file that has this cannot be read.
+        :raises SnapshotError: the file in ``RESTIC_REPOSITORY_FILE`` cannot be read.
         """
         location, file = (self._environment.get(f"RESTIC_REPOSITORY{suffix}", "") for suffix in ("", "_FILE"))
         if not location and file:
@@ -126,10 +131,10 @@ class Restic:
         return re.sub("//[^/@]*@", "//", location)
 
     def identify(self) -> str:
-        """The ID of the repository.
+        """Return the ID of the repository.
 
-        :raises RepositoryMissing: there is none.
-        :raises SnapshotError: it cannot be opened.
+        :raises RepositoryMissing: the repository does not exist.
+        :raises SnapshotError: the repository cannot be opened.
         """
         code, out, problem = self._open()
         reason, question, _place = problem.partition(self._QUESTION)
@@ -140,7 +145,7 @@ class Restic:
         return str(content(out)["id"])
 
     def verify_writable(self) -> None:
-        """Verify that the login may write, by creating and removing a lock.
+        """Check that the credentials allow writing, by letting restic create and remove a lock.
 
         :raises SnapshotError: restic cannot create the lock, and not because of another lock.
         """
@@ -149,18 +154,22 @@ class Restic:
             raise self._failure("The restic repository cannot be written to", problem, code)
 
     def _tells_missing(self) -> bool:
-        """Whether the exit code tells that there is no repository. restic 0.17 and 0.18 ask all the same."""
+        """Return whether restic is 0.17 or newer, and so has a separate exit code for a missing repository.
+
+        restic 0.17 and 0.18 still print ``_QUESTION`` for other failures, so the question proves nothing there.
+        """
         version = re.match(r"restic (\d+)\.(\d+)", self._run("version")[1])
         return version is not None and (int(version[1]), int(version[2])) >= (0, 17)
 
     def create(self) -> str:
-        """Create the repository, and return its ID. Others may do so at the same time.
+        """Create the repository, and return its ID. Other hosts may be creating it at the same time.
 
-        :raises SnapshotError: it failed.
+        :raises SnapshotError: restic failed.
         """
         began = time.monotonic()
         created = self._run("init")
-        # others may have begun just before this one had written, and take several times as long on busy machines
+        # Other hosts may have started just before this host wrote the repository, and take several times as long if
+        # they are busy.
         time.sleep(max(self._SETTLED, 5 * (time.monotonic() - began)))
         self._remove_other_keys()
         try:
@@ -171,15 +180,15 @@ class Restic:
             raise
 
     def store(self, snapshot: Snapshot, keep: float, least: int = 1) -> str | None:
-        """Add a snapshot. Forget the cluster's that are older than ``keep`` seconds, but not the newest ``least``, or
-        nothing if it is 0.
+        """Add a snapshot to the repository, and prune the cluster's snapshots that are older than ``keep`` seconds.
 
-        To forget some locks the other clusters out, so it is done with the first snapshot of a day.
+        The newest ``least`` snapshots always stay, and nothing is pruned if ``keep`` is 0. Pruning locks other clusters
+        out, so it only happens with the first snapshot of a day.
 
-        Returns why the old ones stay, as in a repository that only grows, empty if they do not; ``None`` if it was not
-        the time for that.
+        Return ``None`` if pruning was not due, an empty string if it succeeded, and otherwise why it failed, for
+        example in an append-only repository.
 
-        :raises SnapshotError: restic failed to add it.
+        :raises SnapshotError: restic failed to add the snapshot.
         """
         options = (*self._named, *self._owned(snapshot.ids), *_numbers_option(read_state(snapshot)))
         self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
@@ -191,6 +200,12 @@ class Restic:
             return f"Old snapshots stay in the repository: {error}"
 
     def _forget_old(self, newest: Snapshot, keep: float, least: int) -> str | None:
+        """Forget and prune the cluster's old snapshots if that is due.
+
+        Return ``""`` if it was due, otherwise ``None``.
+
+        :raises SnapshotError: restic failed, or did not remove all snapshots.
+        """
         # Entries from a clock that was ahead stay, and must not count as today's entries.
         entries = [entry for entry in self._latest_first() if _taken(entry) <= newest.time + CLOCK_SKEW_SECONDS]
         own = list(of_cluster(newest.ids, map(self._tagged, entries)))
@@ -203,7 +218,7 @@ class Restic:
         old = [stored.path for stored in own[least:] if stored.time < until]
         if old:
             self._call("forget", *old)
-            # restic 0.17 and 0.18 exit with 0 if they cannot remove a snapshot, and --prune would go on all the same.
+            # restic 0.17 and 0.18 exit with 0 if they cannot remove a snapshot, and --prune would continue anyway.
             left = {entry["id"] for entry in self._latest_first()}.intersection(old)
             if left:
                 raise SnapshotError(f"restic forget has not removed {len(left)} of {len(old)} snapshots.")
@@ -221,28 +236,33 @@ class Restic:
         self._call("backup", *self._logs, *tags, *self._owned(ids), *_numbers_option(numbers), directory)
 
     def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
-        """List the WAL archives of a member, or of all clusters with the name."""
+        """List the entries with the WAL archives of a member, or of all members of clusters with this name."""
         return self._listed("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 
     def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
-        """Forget WAL archives, unless the repository is locked: a large snapshot takes hours, and the WAL grows."""
+        """Forget entries with WAL archives. Failures are ignored, and a locked repository is not waited for.
+
+        A large snapshot can hold a lock for hours, and the WAL archive must still be stored in that time.
+        """
         if entry_ids:
             self._run("forget", *entry_ids)
 
     def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
-        """List the snapshots of all clusters with the name, or ``of_all`` names, by their timestamps."""
+        """List the snapshot entries with this cluster name, or with ``of_all`` any name, the latest first."""
         return sorted(self._listed(*(("--tag", self._TAG) if of_all else self._named)), key=_taken, reverse=True)
 
     def _listed(self, *of: str) -> list[dict[str, t.Any]]:
+        """Return the entries that ``restic snapshots`` lists with these filter arguments."""
         return content(self._call("snapshots", "--json", "--no-lock", *of)) or []
 
     def _owned(self, ids: t.Iterable[str]) -> list[str]:
+        """Return the ``--tag`` arguments that mark an entry with these cluster IDs."""
         return [word for cluster_id in ids for word in ("--tag", f"{_OWNER}{cluster_id}")]
 
     def _tagged(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
-        """Describe an entry with what the list of entries has. The path is the ID of the entry.
+        """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
 
-        The snapshot was taken in the second before the time in the result.
+        The result's ``path`` is the entry's ID. Its ``time`` is rounded up, because file names have whole seconds.
         """
         revision = next(iter(numbers_in(entry)), 0)
         return Snapshot(
@@ -250,17 +270,21 @@ class Restic:
         )
 
     def _known(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
-        """The same of an entry that a released version has stored, from its description if that is to be ``read``."""
+        """Describe an entry like ``_tagged``, but read its description file if it has no ID tags and ``read`` is true.
+
+        Entries of earlier releases have no ID tags.
+        """
         tagged = self._tagged(entry)
         return self._described(entry) if read and not tagged.ids else tagged
 
     def _described(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
-        """The snapshot in an entry, whose ID it has for a path."""
+        """Read the description file in an entry, and return it as a ``Snapshot`` whose ``path`` is the entry's ID."""
         path = next(path for path in entry["paths"] if path.endswith(".json"))
         text = self._call("dump", "--no-lock", entry["id"], path)
         return dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
 
     def _open(self, *options: str) -> tuple[int, str, str]:
+        """Read the repository's configuration without a lock. Return restic's exit code, stdout and stderr."""
         return self._run("cat", "config", "--no-lock", *options)
 
     def _remove_other_keys(self) -> None:
@@ -291,7 +315,10 @@ class Restic:
         return next(iter(self.OTHER_KEY.findall(self._open()[2])), "")
 
     def _call(self, *words: str) -> str:
-        """The output of restic. Waits while others have locked the repository."""
+        """Run restic and return its stdout. While the repository is locked, retry, and remove abandoned locks.
+
+        :raises SnapshotError: restic failed, or the lock was not released in time.
+        """
         waiting: Waiting | None = None
         while True:
             code, out, problem = self._run(*words)
@@ -309,10 +336,11 @@ class Restic:
             time.sleep(random.uniform(0.5, 2.0))  # noqa: S311 - so that hosts do not get in each other's way again
 
     def _failure(self, what: str, problem: str, code: int) -> SnapshotError:
+        """Build the error for a failed call from the introduction ``what`` and restic's stderr and exit code."""
         return SnapshotError(f"{what}: {self._reason(problem, code)}")
 
     def _reason(self, problem: str, code: int) -> str:
-        """What restic says, without secrets."""
+        """Extract the reason for a failure from restic's stderr, with secrets masked."""
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
         reason = reason_of("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
         # The last line may only name the step that failed. The back end's answer is in the lines about retries.
@@ -325,7 +353,13 @@ class Restic:
         return self._IN_URL.sub(r"\1***@", reason)
 
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
-        """Exit code and output of restic, which is ended when nothing moves any more."""
+        """Run restic once, and return its exit code, stdout and stderr. A call without progress is terminated.
+
+        If the kernel allows it, restic runs with its own hostname: ``hostname``, or by default ``_name_for`` its
+        process ID.
+
+        :raises SnapshotError: restic cannot be started.
+        """
 
         def prepare() -> None:
             end_with_parent(by=signal.SIGINT)  # restic then removes its lock
@@ -345,9 +379,9 @@ class Restic:
 
 
 def content(output: str) -> t.Any:
-    """What restic has printed as JSON. Lines of progress may come before it, as with 0.19.0.
+    """Parse the JSON in restic's output, skipping progress lines before it, such as restic 0.19.0 prints.
 
-    :raises SnapshotError: there is none.
+    :raises SnapshotError: the output has no JSON.
     """
     lines = output.splitlines()
     for number in range(len(lines)):
@@ -367,10 +401,11 @@ def _key_prefixes(other: str, first: str) -> list[str]:
 
 
 def _name_for(pid: object) -> str:
-    """The hostname that a process of restic gets, which it writes into its locks.
+    """Return a hostname that is unique to this machine and a process ID, for restic to write into its locks.
 
-    restic takes a lock for abandoned if it has the own hostname and no process with its ID exists, and to find that out
-    sends SIGHUP to whatever has this ID now. With these names, that only ever concerns one process of one machine.
+    restic considers a lock abandoned if the lock has restic's own hostname and its process no longer exists. To test
+    that, restic sends SIGHUP to whichever process has the ID now. With unique hostnames, this test only ever concerns
+    one process of one machine.
     """
     identity = hashlib.sha256()
     for path in _MACHINE:
@@ -380,9 +415,9 @@ def _name_for(pid: object) -> str:
 
 
 def _taken(entry: t.Mapping[str, t.Any]) -> float:
-    """When the snapshot in an entry of a restic repository was taken, from the name of its file.
+    """Return when an entry's snapshot was taken, in seconds since the epoch, from its file name; 0 if that is unknown.
 
-    restic's own time is in the time zone of the host.
+    The entry's own time is not used, because it is in the time zone of the host.
     """
     stamps = _STAMP.findall(" ".join(entry["paths"]))
     return float(calendar.timegm(time.strptime(stamps[0], "%Y%m%dT%H%M%SZ"))) if stamps else 0.0

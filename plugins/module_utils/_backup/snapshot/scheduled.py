@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The subcommand ``snapshot`` of the host tool, which a timer runs: it takes the snapshot of the present period."""
+"""Implement the host tool's subcommand ``snapshot``, which a timer runs to take the current period's snapshot."""
 
-# As a program, it has no AnsibleModule.run_command.
+# The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -27,17 +27,20 @@ from .stored_note import note_of
 from .unprivileged import end_with_parent
 from .verification import SHORTEN, Cluster, take
 
-_LATE = "late"  # marks a snapshot that is stored after a newer one
+_LATE = "late"  # marks a snapshot that is stored after a newer snapshot
 _WATCHED = ("backup.env", "backup.sum")  # next to the configuration; they change with the secrets and the host tool
 
 
 def main(path: str, taken: str = "", mark: str = "") -> str:
-    """Take the snapshot of the present period, if this member is to take it. ``path`` is the configuration.
+    """Take and store the current period's snapshot if it is this member's turn.
 
-    Another process stores each snapshot in the repository, and gets its path as ``taken``. The next snapshots do not
-    wait for that process.
+    Return a message about what was done.
 
-    Returns what was done.
+    A child process uploads each snapshot to the repository, so that later snapshots do not wait for the upload. The
+    child calls this function with the snapshot's path in ``taken``.
+
+    :param path: the path of ``backup.json``.
+    :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
     """
     with open(path, encoding="utf-8") as stream:
         config = json.load(stream)
@@ -60,10 +63,11 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
 
 
 def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, first: Snapshot) -> None:
-    """Store a snapshot and all snapshots that are due meanwhile, because the timer cannot start a unit that is running.
+    """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
-    The newest snapshot is always stored next. If the schedule is changed, no more snapshots are taken, so that the unit
-    ends and starts with the new schedule.
+    The timer cannot take those snapshots, because it cannot start a unit that is still running. The newest snapshot is
+    always uploaded next. If the schedule changes, no more snapshots are taken, so that the unit ends and starts again
+    with the new schedule.
 
     :raises SnapshotError: a snapshot could not be stored.
     """
@@ -77,7 +81,7 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, fir
             while not _ends_in_this_period(process, config):
                 try:
                     taken = take_turn(config, programs) if written == [written_at(file) for file in files] else None
-                except (SnapshotError, OSError) as error:  # the next one may succeed
+                except (SnapshotError, OSError) as error:  # the next snapshot may succeed
                     sys.stderr.write(f"{error}\n")
                 else:
                     if taken is not None:
@@ -100,25 +104,25 @@ def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str
 
 
 def again(*words: str) -> list[str]:
-    """The command that runs this program with other arguments."""
+    """Return the command line that runs the host tool with these arguments."""
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 
 def take_turn(config: t.Mapping[str, t.Any], programs: Programs) -> Snapshot | None:
-    """Take the snapshot of the present period; ``None`` if another member does."""
+    """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn."""
     seen = Cluster(programs)
-    # Those from before a restore would grow old until this member has its turn.
+    # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
     remove_metrics(config, "backup", except_of=seen.ids[0])
-    # The timer fires ``offset`` seconds after the beginning of a period, by clocks that may be a little apart.
+    # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
     if not seen.is_next(round((time.time() - config["offset"]) / config["every"])):
         return None
     return _take(config, programs, seen.voters)
 
 
 def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> str:
-    """Take a snapshot, store it, and remove old ones. Returns what was done.
+    """Take a snapshot, store it in the repository if there is one, and prune old snapshots. Return a message.
 
-    :raises SnapshotError: it failed.
+    :raises SnapshotError: the snapshot could not be taken or stored.
     """
     snapshot = _take(config, programs, voters)
     store(config, programs, snapshot)
@@ -126,9 +130,10 @@ def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> s
 
 
 def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot, *, is_late: bool = False) -> None:
-    """Store a snapshot in the repository, if there is one, and report it: it counts as a backup then.
+    """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
-    A snapshot that ``is_late`` is older than a snapshot that was reported. It is not reported, and prunes nothing.
+    ``is_late`` means that a newer snapshot was already reported. Such a snapshot is only stored, without pruning or
+    backup metrics.
     """
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if names_repository(os.environ):
@@ -144,9 +149,10 @@ def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot,
 
 
 def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Snapshot:
-    """Take a snapshot, and remove old ones.
+    """Take a snapshot, and prune old snapshots by the schedule's retention.
 
-    As many as are taken in the time to keep always stay, whatever the clock shows. Members share them.
+    Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
+    due within the retention time.
     """
     least = max(_periods(config) // voters, 1)
     return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least)[0]
@@ -155,7 +161,7 @@ def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Sna
 def take_and_prune(
     programs: Programs, directory: str, cluster: str, keep: float, least: int = 1, *, prove: bool = True
 ) -> tuple[Snapshot, list[str]]:
-    """Take a snapshot, and remove old snapshots as ``prune`` does, unless ``keep`` is 0. Also return the removed paths.
+    """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 
     If the disk is full, old snapshots are removed first. Otherwise a shorter ``keep`` would never free any space.
 
@@ -175,8 +181,10 @@ def take_and_prune(
 
 
 def _periods(config: t.Mapping[str, t.Any]) -> int:
+    """Return how many snapshot periods fit into the retention time, at least 1."""
     return max(int(config["keep"] // config["every"]), 1)
 
 
 def _text(snapshot: Snapshot) -> str:
+    """Return one line for the journal with a snapshot's path, its revision and the result of its verification."""
     return f"{snapshot.path}: revision {snapshot.revision}, {snapshot.problem or 'the same content as the cluster'}"

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Temporary servers, which only the process that starts them can reach."""
+"""Run temporary etcd servers that only the process that starts them can reach."""
 
-# As a program, it has no AnsibleModule.run_command.
+# The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -27,18 +27,18 @@ from .binaries import Programs, leave_network, reason_of
 from .files import SnapshotError
 from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
 
-# Names of sockets; etcd 3.4 only accepts those that look like HOST:PORT.
+# The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", "peer:0"
-_LOOK = 1.0  # seconds
+_LOOK = 1.0
 _LOG, _SOCKETS = "log", "sockets"
 _CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket
 _NOWHERE = "http://127.0.0.1:0"  # a proxy that does not exist
 
 
 class Hash(t.NamedTuple):
-    """The answer of HashKV. Hashes can be compared if revision and ``compacted`` are equal.
+    """The result of HashKV. Two hashes are comparable if their ``revision`` and ``compacted`` revision are equal.
 
-    ``seconds`` is how long the processors needed for it. Meanwhile the server neither reads nor writes.
+    ``seconds`` is the CPU time that the hash took. During that time, a server serves neither reads nor writes.
     """
 
     revision: int
@@ -48,7 +48,10 @@ class Hash(t.NamedTuple):
 
 
 class _Local(http.client.HTTPConnection):
-    """A connection to a unix socket on which the user ``uid`` listens. That user could replace it with a link."""
+    """An HTTP connection over a Unix socket, which checks that the user ``uid`` is listening.
+
+    That user owns the socket's directory, and could replace the socket with a link to another socket.
+    """
 
     def __init__(self, path: str, uid: int) -> None:
         super().__init__("localhost", timeout=PATIENCE)
@@ -64,7 +67,7 @@ class _Local(http.client.HTTPConnection):
 
 
 class TemporaryServer:
-    """An etcd that only this process can reach."""
+    """A running etcd server that only this process can reach, see ``serving``."""
 
     def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int) -> None:
         self._uid = uid
@@ -73,7 +76,11 @@ class TemporaryServer:
         self._log = log
 
     def verify_running(self, progress: Progress | None = None) -> None:
-        """:raises SnapshotError: it has ended, with the reason that it has logged, or makes no ``progress``."""
+        """Check that the server is still running and, if ``progress`` is given, that it has not stalled.
+
+        :raises SnapshotError: the server has stalled, or has exited. In that case the message has the reason from its
+            log.
+        """
         if self._process.poll() is not None:
             self._log.seek(0)
             reason = reason_of(self._log.read().decode("utf-8", "replace"), self._process.returncode)
@@ -82,37 +89,37 @@ class TemporaryServer:
             raise SnapshotError(f"etcd does not answer with this data, and has done nothing for {PATIENCE:.0f} s.")
 
     def logged(self) -> t.Iterator[str]:
-        """The lines that it has logged so far."""
+        """Yield the lines that the server has logged so far."""
         with open(os.path.join(self._place, _LOG), encoding="utf-8", errors="replace") as lines:
             yield from lines
 
     def answers(self) -> bool:
-        """Whether it has read all keys, and serves."""
+        """Return whether the server answers peer requests, which it does once it has read all keys."""
         with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
             return self._ask("/members") is not None
         return False
 
     def hash(self, revision: int = 0) -> Hash:
-        """HashKV at a revision, by default the latest.
+        """Return the server's HashKV at a revision, by default the latest revision.
 
-        :raises SnapshotError: the server has discarded the history of that revision.
+        :raises SnapshotError: the server has compacted that revision.
         """
         before = processor_time(self._process.pid)
         try:
             answer = self._ask("/members/hashkv", json.dumps({"revision": revision}))
-        except ValueError:  # it answers with a text
+        except ValueError:  # etcd sends errors as plain text
             raise SnapshotError(f"etcd returns no hash of revision {revision}.") from None
         values = (revision or int(answer["header"]["revision"]), int(answer["hash"]), int(answer["compact_revision"]))
         return Hash(*values, seconds=processor_time(self._process.pid) - before)
 
     def peer_urls(self) -> dict[str, tuple[str, ...]]:
-        """The peer URLs of all members by ID, as this server has them."""
+        """Return the peer URLs of all members by ID, from this server's member list."""
         return {format(int(member["id"]), "x"): tuple(member["peerURLs"]) for member in self._ask("/members")}
 
     def _ask(self, path: str, body: str | None = None) -> t.Any:
-        """The answer of the API that members use among each other, which needs no user.
+        """Send a request to the peer API, which needs no login, and return the parsed JSON response.
 
-        :raises SnapshotError: it has ended.
+        :raises SnapshotError: the server has exited or stalled.
         """
         self.verify_running()
         with contextlib.closing(_Local(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
@@ -123,7 +130,7 @@ class TemporaryServer:
             return json.loads(connection.getresponse().read())
 
     def healthy(self) -> bool:
-        """Whether it is, or has, a leader, and has applied its log."""
+        """Return whether the server passes its health check: it has a leader and has applied its WAL."""
         connection = _Local(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
         with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(connection):
             connection.request("GET", "/health")
@@ -141,18 +148,18 @@ def serving(
     leaderless: int = 0,
     **settings: str,
 ) -> t.Iterator[TemporaryServer]:
-    """Run etcd with a data directory until the block ends. ``settings`` are its variables.
+    """Run a temporary etcd server on a data directory for a ``with`` block, and yield it once it answers.
 
-    A ``connected`` server uses the member's own data, and runs with the IDs of its ``owner``. Any other server uses a
-    copy in a ``scratch_directory``, which is lent to ``programs.owner``.
+    By default, the data is a copy in a ``scratch_directory``, which is lent to ``programs.owner``, and the server is
+    cut off from the network. A copy of a member's data has that member's ID, so the other members would send the server
+    that member's messages, and would count its answers.
 
-    Unless it is to be ``connected``, it cannot reach others: with a copy of a member's data, it has the ID of that
-    member. They would send it what belongs to the member, and count its answers as those of the member.
-
-    It elects no leader for about as many seconds as it is to be ``leaderless``: a leader ends leases, and deletes their
-    keys. Leases that it grants meanwhile, from its log, last for half as long again at least.
-
-    :raises SnapshotError: it does not start.
+    :param owner: the user ID and group ID of a ``connected`` server.
+    :param connected: use the member's own data, and allow connections to the other members.
+    :param leaderless: elect no leader for about this many seconds, because a leader expires leases and deletes their
+        keys. Leases that the server grants from its WAL in the meantime last at least 1.5 times this long.
+    :param settings: additional ``ETCD_*`` variables.
+    :raises SnapshotError: the server does not start.
     """
     owner = owner if connected else programs.owner
     with contextlib.ExitStack() as stack:
@@ -169,8 +176,8 @@ def serving(
             "ETCD_QUOTA_BACKEND_BYTES": "-1",
             "ETCD_UNSAFE_NO_FSYNC": "true",
             "ETCD_LOG_LEVEL": "error",
-            "ETCD_UNSUPPORTED_ARCH": "arm64",  # which etcd 3.4 needs there
-            # where the kernel does not let it leave the network
+            "ETCD_UNSUPPORTED_ARCH": "arm64",  # etcd 3.4 needs this on arm64
+            # blocks connections to peers if the kernel does not allow a network namespace
             "HTTP_PROXY": _NOWHERE,
             "HTTPS_PROXY": _NOWHERE,
             **(_leaderless(leaderless) if leaderless else {}),
@@ -182,10 +189,11 @@ def serving(
             os.chown(sockets, *owner)
 
         def prepare() -> None:
+            """Isolate the child process and drop its privileges, before it executes etcd."""
             if not connected:
                 leave_network()
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
-                stream.write("1000")  # without memory, the kernel ends this one first, and not the member
+                stream.write("1000")  # if memory runs out, the kernel kills this server rather than the member
             end_with_parent(owner)
 
         with subprocess.Popen(
@@ -216,8 +224,9 @@ def serving(
 
 
 def _leaderless(seconds: int) -> dict[str, str]:
+    """Return the etcd variables that delay the first leader election by about this many seconds."""
     return {
         "ETCD_ELECTION_TIMEOUT": str(1000 * seconds),
-        "ETCD_HEARTBEAT_INTERVAL": str(200 * seconds),  # a single member waits for one of these at least
+        "ETCD_HEARTBEAT_INTERVAL": str(200 * seconds),  # a single member waits for at least one heartbeat interval
         "ETCD_INITIAL_ELECTION_TICK_ADVANCE": "false",
     }

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The note in which a host records when it last stored a backup in the restic repository."""
+"""Read the note in which a host records when it last stored a backup in the restic repository."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ from .files import plain_name
 
 
 class Stored(t.NamedTuple):
-    """``time`` is when a host has last stored something in a repository, in seconds since the epoch, 0 for never.
-    ``problem`` is why it could not since then.
+    """The outcome of a host's attempts to store backups in the repository.
+
+    ``time`` is the last success in seconds since the epoch, or 0 if there was none. ``problem`` is why the last attempt
+    failed, or an empty string.
     """
 
     time: float = 0.0
@@ -24,12 +26,15 @@ class Stored(t.NamedTuple):
 
 
 def note_of(directory: str, cluster: str, config_dir: str) -> str:
-    """The file beside the snapshots in which an instance notes this: another one may have a cluster of that name."""
+    """Return the path of an instance's note in the backup directory.
+
+    The file name includes the instance, because another instance may belong to a cluster with the same name.
+    """
     return os.path.join(directory, f"{plain_name(cluster)}-{plain_name(os.path.basename(config_dir))}.stored")
 
 
 def stored(note: str) -> Stored:
-    """Read what ``repository.storing`` has noted in a file."""
+    """Read the note that ``repository.storing`` writes. Return an empty note if the file is missing or not valid."""
     with contextlib.suppress(OSError, ValueError, TypeError), open(note, encoding="utf-8") as file:
         return Stored(*json.load(file))
     return Stored()

@@ -43,7 +43,10 @@ _ACL_READ = 4
 
 
 def find_owner(data_dir: str) -> Ids | None:
-    """Return the IDs to run as: those of the data directory's owner, or unassigned IDs if that is root or unknown."""
+    """Return the user ID and group ID with which etcd and etcdutl run, or ``None`` if this process is not root.
+
+    These are the IDs of the data directory's owner, or unassigned IDs if that owner is root or unknown.
+    """
     if os.geteuid() != 0:
         return None
     if data_dir:
@@ -55,10 +58,10 @@ def find_owner(data_dir: str) -> Ids | None:
 
 
 def end_with_parent(owner: Ids | None = None, by: int = signal.SIGKILL) -> None:
-    """Switch a child process to ``owner``, and have the kernel end it when this process ends.
+    """Switch the calling child process to ``owner``, and have it receive the signal ``by`` when its parent ends.
 
     Otherwise etcd would run forever, and etcdutl would write to a directory that the next run uses. The IDs change
-    first, because that resets the request to the kernel.
+    first, because changing them resets the parent death signal.
     """
     prctl = ctypes.CDLL(None).prctl
     if owner is not None:
@@ -78,11 +81,12 @@ class Shared(t.NamedTuple):
 
 @contextlib.contextmanager
 def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) -> t.Iterator[str]:
-    """Create a private temporary directory whose subdirectories can be lent to ``owner``.
+    """Create a private temporary directory whose subdirectories can be lent to ``owner``, for a ``with`` block.
 
-    It is in ``directory``, unless that is on a share on which root cannot give files away. Then it is in /var/tmp.
+    It is created in ``directory``, or in /var/tmp if ``directory`` is on a share on which root cannot change the owner
+    of files.
 
-    :raises SnapshotError: /var/tmp has less than ``needed_bytes`` free.
+    :raises SnapshotError: /var/tmp is needed, and has less than ``needed_bytes`` free.
     """
     with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
         if owner is None or _can_lend(temporary, owner):
@@ -156,6 +160,7 @@ def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 
 
 def _change_owner(path: str, directory: int, owner: Ids, *, top_first: bool) -> None:
+    """Change the owner of the open ``directory`` recursively. Raise ``SnapshotError``, naming ``path``, on failure."""
     try:
         change_tree_owner(directory, owner, top_first=top_first)
     except OSError as error:
@@ -163,7 +168,7 @@ def _change_owner(path: str, directory: int, owner: Ids, *, top_first: bool) -> 
 
 
 def _can_lend(directory: str, owner: Ids) -> bool:
-    """Try whether ``owner`` can write to a lent subdirectory. Some shares accept chown, but ignore it."""
+    """Test whether ``owner`` can write to a lent subdirectory. Some shares accept chown, but ignore it."""
     probe = tempfile.mkdtemp(dir=directory)
     try:
         with lent_directory(probe, owner) as shared:
@@ -176,6 +181,7 @@ def _can_lend(directory: str, owner: Ids) -> bool:
 
 
 def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
+    """Run a command as ``owner`` with access to ``shared``, and return whether it exits with 0."""
     done = subprocess.run(
         command,
         env={"PATH": "/usr/bin:/bin"},
@@ -191,7 +197,7 @@ def _succeeds(command: t.Sequence[str], shared: Shared, owner: Ids) -> bool:
 
 @contextlib.contextmanager
 def _read_permission(descriptor: int, uid: int) -> t.Iterator[None]:
-    """Add an ACL entry that lets a user read a file. An ACL that the file has already is left alone."""
+    """Let a user read a file through an ACL entry for a ``with`` block. A file that has an ACL is not changed."""
     if _ACL_ATTRIBUTE in os.listxattr(descriptor):
         yield
         return
@@ -206,6 +212,7 @@ def _read_permission(descriptor: int, uid: int) -> t.Iterator[None]:
 
 
 def _set_acl(descriptor: int, entries: t.Iterable[tuple[int, int, int]]) -> None:
+    """Set the POSIX access ACL of an open file from ``(tag, permissions, ID)`` entries."""
     packed = b"".join(struct.pack("<HHI", *entry) for entry in sorted(entries))
     os.setxattr(descriptor, _ACL_ATTRIBUTE, struct.pack("<I", _ACL_VERSION) + packed)
 
@@ -221,6 +228,7 @@ def _remove_abandoned_scratch() -> None:
 
 
 def _unassigned_id() -> int:
+    """Return an ID from ``_UNASSIGNED_IDS`` that no user has, or the first ID if all are in use."""
     for number in _UNASSIGNED_IDS:
         try:
             pwd.getpwuid(number)

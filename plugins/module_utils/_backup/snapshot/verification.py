@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Take a snapshot, and prove that it has the content of the cluster.
+"""Take a snapshot, and verify that it has the content of the cluster.
 
-A snapshot is proven by restoring it into a temporary directory, which verifies its checksum, and by starting etcd
-there: its hash of all keys and revisions (HashKV) must be the one of the cluster's members at the same revision.
+To verify a snapshot, it is restored into a temporary directory, which checks its checksum, and etcd is started there.
+The server's hash of all keys and revisions (HashKV) must match the hash of the cluster's members at the same revision.
 
-A member that hashes its keys applies no writes and answers no reads (3.4 to 3.7). That takes minutes if they are not in
-memory, as etcd reads its file in random order. So no member is asked for the hash of a large database: a snapshot of
-another one is started in the same way.
+While a member computes this hash, it applies no writes and answers no reads (etcd 3.4 to 3.7). That takes minutes if
+the keys are not in memory, because etcd reads its file in random order. Members are therefore not asked for the hash of
+a large database. Instead, a second snapshot is taken from another member, and hashed in the same way.
 """
 
 from __future__ import annotations
@@ -30,18 +30,22 @@ from .server import Hash, serving
 from .unprivileged import scratch_directory
 
 SHORTEN = "Free space there, or shorten etcd_backup_keep."
-ATTEMPTS = 3  # if the cluster compacts its history meanwhile, the hashes cannot be compared
+ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
-LARGE = 32 << 20  # bytes; with the shortest keys, etcd hashes them in 0.4 s
-STALL = 0.5  # seconds without writes that comparing hashes may cost a member
-_SOON = 60.0  # seconds; a snapshot that takes longer is not taken again, as each would be compacted meanwhile
-_LOGS = 160 << 20  # bytes that etcd reserves for the log of a new member
+LARGE = 32 << 20  # etcd hashes a database of this size in 0.4 s, even with the shortest keys
+STALL = 0.5  # how long a member may stop writing to compute a hash
+_SOON = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
+_LOGS = 160 << 20  # what etcd preallocates for the WAL of a new member
 
 
 class Cluster:
-    """The cluster as one member sees it.
+    """The state of the cluster, as etcdctl reads it from one member.
 
-    :raises SnapshotError: the member has no quorum.
+    ``ids`` are the current cluster ID and the previous IDs, ``urls`` are the peer URLs by member name, and ``voters``
+    is the number of voters. ``member``, ``version`` and ``size`` (of the database, in bytes) describe the member that
+    was asked.
+
+    :raises SnapshotError: the member does not answer, or has no quorum.
     """
 
     def __init__(self, programs: Programs) -> None:
@@ -65,27 +69,28 @@ class Cluster:
 
     @classmethod
     def known_ids(cls, programs: Programs) -> tuple[str, ...]:
-        """All IDs of the cluster that the programs connect to; none if it does not answer."""
+        """Return all IDs of the cluster that ``programs`` connects to, or an empty tuple if it does not answer."""
         try:
             return cls(programs).ids
         except SnapshotError:
             return ()
 
     def is_next(self, period: int) -> bool:
-        """Whether this member is the one of its healthy voters that takes the snapshot of a period."""
+        """Return whether it is this member's turn in the period with this number. The healthy voters take turns."""
         healthy = sorted(self._healthy())
         return healthy[period % len(healthy)] == self._own
 
     def another(self) -> str:
-        """The URL of another healthy member, a follower if there is one; empty if there is none.
+        """Return the client URL of another healthy voter, preferably a follower, or an empty string if there is none.
 
-        It has all revisions that this one had when it was asked, as a healthy member has answered a linearizable read.
+        That member has all revisions that this member had before the call, because the health check is a linearizable
+        read.
         """
         others = [(member == self._leader, url) for member, url in self._healthy().items() if member != self._own]
         return min(others, default=(False, ""))[1]
 
     def _healthy(self) -> dict[int, str]:
-        """A URL of each healthy voter by ID. This member is one."""
+        """Return a client URL for each healthy voter by member ID. This member always counts as healthy."""
         answers = {entry["endpoint"]: entry for entry in self._programs.ask("endpoint", "health", "--cluster")}
         return {
             int(entry["ID"]): url
@@ -96,7 +101,7 @@ class Cluster:
         }
 
     def hashes(self, revision: int) -> dict[str, Hash]:
-        """HashKV of every member that answers in time, by endpoint."""
+        """Return the HashKV at a revision of every member that answers in time, by endpoint."""
         try:
             answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
         except SnapshotError:
@@ -114,11 +119,13 @@ class Cluster:
 
 
 def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
-    """Take a snapshot and prove it.
+    """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
-    Nothing in the directory looks like a snapshot before it is proven.
+    The snapshot only appears in the directory after the verification. If ``prove`` is false, or there is no space for a
+    test restore, only its checksum is verified.
 
-    :raises SnapshotError: there is no quorum or no space, or the snapshot does not have the cluster's content.
+    :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
+        cluster's.
     """
     seen = Cluster(programs)
     make_directory(directory, service_user_of(programs.owner))
@@ -135,6 +142,7 @@ def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True
 
 
 def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
+    """Save one snapshot into a temporary directory, and describe it. With ``prove``, compare it with the members."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
@@ -165,11 +173,13 @@ def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, pr
 
 
 def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
-    """The hash of a snapshot, and why it is not proven with a second one, which another member returns.
+    """Verify a large snapshot against a second snapshot from another member.
 
-    The second one is saved first, since the cluster may soon discard the history that both have.
+    Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
+    hash is computed, because the cluster may soon compact the history that both snapshots share. If no second snapshot
+    can be taken, the members are asked directly, provided that hashing is fast.
 
-    :raises SnapshotError: they have different data.
+    :raises SnapshotError: the snapshots have different data.
     """
     other, second = seen.another(), f"{path}.second"
     lacking = "" if other else "other healthy member"
@@ -180,7 +190,7 @@ def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -
         stalls = content.seconds > STALL
         return content, f"not compared, as there is no {lacking}" if stalls else compare_with(seen, content)
     members = {}
-    with contextlib.suppress(SnapshotError):  # the own one is as good as before
+    with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
     content = hash_of(programs, path, directory)
     with contextlib.suppress(SnapshotError):
@@ -189,9 +199,11 @@ def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -
 
 
 def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) -> Hash:
-    """Restore a snapshot into ``directory`` and start it. Returns the hash of its content, by default all of it.
+    """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
-    :raises SnapshotError: it is damaged, or etcd does not start with it.
+    The hash is taken at ``revision``, by default the latest revision.
+
+    :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
     with scratch_directory(directory, programs.owner, space_for(size) + _LOGS) as scratch:
@@ -202,9 +214,11 @@ def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) ->
 
 
 def compare_with(seen: Cluster, hashed: Hash) -> str:
-    """What is wrong with the members' data, or why it is not compared; empty if it is the same.
+    """Compare a snapshot's hash with the hashes of the running members, unless hashing would block them for too long.
 
-    :raises SnapshotError: most members have other data.
+    Return an empty string if all hashes match. Otherwise return why nothing was compared, or which members differ.
+
+    :raises SnapshotError: at least half of the compared members have different data.
     """
     if hashed.seconds > STALL:
         return f"not compared with the members, whose clients would wait for {hashed.seconds:.1f} s or longer"
@@ -212,9 +226,12 @@ def compare_with(seen: Cluster, hashed: Hash) -> str:
 
 
 def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
-    """What is wrong with the members' data, or why it cannot be compared; empty if nothing is.
+    """Compare a snapshot's hash with the hashes of members by endpoint.
 
-    :raises SnapshotError: most members have other data than the snapshot.
+    Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members
+    differ.
+
+    :raises SnapshotError: at least half of the compared members have different data.
     """
     if not members:
         return "not compared with the members, which did not return their data"
@@ -231,5 +248,5 @@ def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
 
 
 def _is_healthy(answer: t.Mapping[str, t.Any]) -> bool:
-    """A full database does not prevent a snapshot."""
+    """Return whether a result of ``etcdctl endpoint health`` is healthy. NOSPACE does not prevent a snapshot."""
     return bool(answer.get("health")) or "NOSPACE" in str(answer.get("error", ""))

@@ -2,15 +2,15 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Archive the log of a member while it grows.
+"""Archive the WAL of a member continuously.
 
-This is the subcommand ``log`` of the host tool, see ``_instance.schedule``. It runs all the time, because WAL entries
+This is the subcommand ``log`` of the host tool, see ``_backup.schedule``. It runs all the time, because WAL entries
 have no timestamps: only a process that reads the WAL often knows when each entry was written.
 
-Every member archives its own log beside its own snapshots, so each disk is enough to restore any moment.
+Every member archives its own WAL next to its own snapshots, so any one disk is enough for a point-in-time recovery.
 """
 
-# As a program, it has no AnsibleModule.run_command.
+# The host tool has no AnsibleModule.run_command.
 # pylint: disable=ansible-bad-function
 
 from __future__ import annotations
@@ -73,32 +73,33 @@ from .pieces import (
 from .stored_logs import store_archive
 from .timeline import find_present_chain
 
-_LOOK = 0.05  # seconds between looks at the log, by which a moment may be late
-_LARGE = 16 << 20  # bytes of records after which a piece is written early
-_RESERVE = 256 << 20  # bytes that are left free for etcd, which may share the disk
-_RETRY = 5.0  # seconds between attempts at most, while the log cannot be archived
-_TURN = 60.0  # seconds for which a member may take its first snapshot, if pieces are written less often
-_CLEANING = 3600.0  # seconds after which old pieces are removed
-_REPLACED = 3600.0  # seconds for which a piece stays after another one has replaced it: a restore may read it
+_LOOK = 0.05  # how often the WAL is read; a restored point in time may be late by this much
+_LARGE = 16 << 20  # a piece is written early once this much is buffered
+_RESERVE = 256 << 20  # left free for etcd, which may share the disk
+_RETRY = 5.0  # the longest pause between attempts while the WAL cannot be archived
+_TURN = 60.0  # the longest archiving period while a chain has no base snapshot
+_CLEANING = 3600.0  # how often old pieces are removed
+_REPLACED = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
 _NICE = 10
-_STORED = "stored-"  # begins the name of a member's file that is written whenever the repository has got the log
+# of a member's marker file, which is rewritten whenever its WAL archive was stored in the repository
+_STORED = "stored-"
 _READINGS = 5
-_FORGET = 60  # of so many entries in a restic repository, one remains
+_FORGET = 60  # replaced entries of the restic repository are forgotten once in this many periods
 
 T = t.TypeVar("T")
 
 
 class Config(t.NamedTuple):
-    """What ``backup.json`` has, and where the member's log is. ``log_every`` is in seconds."""
+    """The path and the content of ``backup.json``. The value ``log_every`` is in seconds."""
 
     path: str
     values: dict[str, t.Any]
 
     @property
     def places(self) -> tuple[str, str]:
-        """The directories of the member's log and of its raft snapshots.
+        """The member's WAL directory and its directory of raft snapshots.
 
-        :raises SnapshotError: there is no member.
+        :raises SnapshotError: the WAL directory does not exist yet.
         """
         settings = variables_in(os.path.join(os.path.dirname(self.path), "etcd.env"))
         data = self.values.get("data_dir") or settings.get("ETCD_DATA_DIR", "")
@@ -109,14 +110,20 @@ class Config(t.NamedTuple):
 
 
 class Archive:
-    """The log of one member, which continues a chain or begins one.
+    """A reader that buffers the new WAL records of one member, and writes them as pieces of a chain.
 
-    ``until`` is when all of the log had been read, in seconds since the epoch, and ``size`` is how many bytes of it are
-    to be written.
+    ``until`` is the last time at which the WAL had been read to its end, in seconds since the epoch. ``size`` is the
+    number of buffered bytes that have not been written yet.
     """
 
     def __init__(self, backups: str, cluster: str, log: str, data: str, clock: t.Callable[[], float]) -> None:
-        """:raises Gap: the log is not complete yet."""
+        """Continue the member's current chain if the WAL still matches it, and otherwise begin a new chain.
+
+        :param backups: the backup directory.
+        :param log: the WAL directory.
+        :param data: the directory with the member's database and raft snapshots.
+        :raises Gap: the WAL is not complete yet.
+        """
         self._log, self._data, self._clock = log, data, clock
         self._lock = threading.Lock()
         self._raft = raft_snapshot(data)[1]
@@ -139,12 +146,13 @@ class Archive:
         return os.path.dirname(os.path.dirname(chain.pieces[-1].path)) == self._chain
 
     def _begin(self, directory: str) -> None:
+        """Choose an unused path in ``directory`` for a new chain. The first write creates the chain's directory."""
         names = (chain_name(self.until + later, self.member_id, self.cluster_id) for later in itertools.count())
         paths = (os.path.join(directory, name) for name in names)
         self._chain = next(path for path in paths if not os.path.exists(path))
 
     def _continue(self, chain: Chain) -> bool:
-        """Go on where a former process has ended, if the log still has that."""
+        """Resume ``chain`` where a previous process stopped. Return false if the WAL cannot continue the chain."""
         newest = chain.pieces[-1]
         try:
             position = Position(*read_content(newest.path).position)
@@ -159,6 +167,7 @@ class Archive:
         return True
 
     def _clear(self) -> None:
+        """Empty the buffer for the next piece."""
         self._before = self._position.checksum
         self._records: list[bytes] = []
         self._moments: list[tuple[float, int]] = []
@@ -166,18 +175,21 @@ class Archive:
         self._timed_from = 0.0
 
     def read_during(self, work: t.Callable[[], T]) -> T:
-        """Read the log while a thread with a lower priority works, which takes seconds on a busy machine."""
+        """Run ``work`` in a thread with a lower priority, keep reading the WAL meanwhile, and return the work's result.
+
+        The work can take seconds on a busy machine, and the timestamps of new entries must stay exact.
+        """
         with concurrent.futures.ThreadPoolExecutor(1, initializer=os.nice, initargs=(_NICE,)) as threads:
             working = threads.submit(work)
             while not concurrent.futures.wait([working], _LOOK).done:
-                with contextlib.suppress(Gap, OSError):  # the next call raises it again
+                with contextlib.suppress(Gap, OSError):  # the next call of read() raises the error again
                     self.read()
             return working.result()
 
     def read(self) -> None:
-        """Read what the log has grown by, or as much of it as a piece should have.
+        """Read new WAL records into the buffer, until the WAL ends or the buffer is large enough for a piece.
 
-        :raises Gap: the log does not continue. What was read before can be written.
+        :raises Gap: the WAL does not continue. The records that were read before can still be written.
         """
         with self._lock:
             self._read()
@@ -186,7 +198,7 @@ class Archive:
         while self.size < _LARGE:
             now = self._clock()
             growth = grown(self._log, self._position, self._last, self._raft)
-            if not is_valid(self._log, self._position):  # the first file has the same name in all logs
+            if not is_valid(self._log, self._position):  # the first file has the same name in every WAL
                 raise Gap("the member has other data now")
             if not growth.records:
                 if not self._is_timed and self._first:
@@ -196,28 +208,31 @@ class Archive:
             self._add(growth)
 
     def _add(self, growth: Growth) -> None:
+        """Append newly read records to the buffer, and record the time of their entries."""
         self._records.append(growth.records)
         self.size += len(growth.records)
         self._position = growth.position
         if growth.first:
             # A new leader replaces entries that were not committed.
             self._moments = [(moment, min(index, growth.first - 1)) for moment, index in self._moments]
-            # They may be as old as the last look: no moment lacks an entry that it had.
+            # Date the entries to the previous read, so that no restored point in time lacks an entry that existed then.
             self._moments.append((self.until, growth.last))
             self._first = min(self._first or growth.first, growth.first)
             self._last, self._term = growth.last, growth.term
 
     def write(self) -> None:
-        """Write a piece with all that was read since the last one.
+        """Write the buffered records, and a new raft snapshot if there is one, as the next piece of the chain.
 
-        :raises OSError: it could not be written. This archive cannot be used any more.
+        An empty piece that follows another empty piece reuses its number, and so replaces it.
+
+        :raises OSError: the piece could not be written. This object cannot be used afterwards.
         """
         applied = applied_in(os.path.join(self._data, "db"))
         with self._lock:
             name, raft, data = "", None, b""
             with contextlib.suppress(OSError):
                 found = self._new_raft_snapshot()
-                if is_valid(self._log, self._position):  # or it belongs to other data
+                if is_valid(self._log, self._position):  # otherwise the raft snapshot belongs to other data
                     name, raft, data = found
             content = Content(
                 checksum=self._before,
@@ -243,7 +258,11 @@ class Archive:
         write_piece(self._chain, piece, content, b"".join(records))
 
     def _new_raft_snapshot(self) -> tuple[str, int | None, bytes]:
-        """Name, index and content of the newest raft snapshot, if no piece has it yet."""
+        """Return the file name, index and content of the newest raft snapshot, if the next piece should include it.
+
+        The index is ``None`` if the raft snapshot is already archived, incomplete, or ahead of the records that were
+        read. The index is 0 if a new chain's member has no raft snapshot yet.
+        """
         name, index = raft_snapshot(self._data)
         if not self._stored_raft < index <= self._last:
             return "", None, b""
@@ -254,9 +273,9 @@ class Archive:
 
 
 def applied_in(path: str) -> tuple[int, int]:
-    """An index and its revision, from the database of a member that runs; 0 if it cannot be read.
+    """Read the applied raft index and its revision from the database of a running member, or return ``(0, 0)``.
 
-    etcd may use a page anew while it is read, and does not do so all the time.
+    etcd may reuse a page while the page is being read, so a result only counts if two successive reads agree.
     """
     former = (0, 0)
     for _attempt in range(_READINGS):
@@ -272,10 +291,13 @@ def applied_in(path: str) -> tuple[int, int]:
 
 
 def archive(config: Config, stopping: threading.Event) -> None:
-    """Archive the log until ``stopping`` is set.
+    """Archive the WAL until ``stopping`` is set.
 
-    :raises Gap: the log does not continue, so a new chain has to begin.
-    :raises SnapshotError: there is no log yet, or no space.
+    In each period, write a piece and the metrics, and start the subcommand ``keep`` in the background if it has work to
+    do.
+
+    :raises Gap: the WAL does not continue, so a new chain has to begin.
+    :raises SnapshotError: there is no WAL yet, or not enough disk space.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     log, data = config.places
@@ -283,11 +305,12 @@ def archive(config: Config, stopping: threading.Event) -> None:
     make_directory(directory_of(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
     _sweep(directory_of(backups, cluster), current.member_id)
-    report(config, current)  # or no alert would fire if the first piece cannot be written
+    report(config, current)  # otherwise no alert would fire if the first piece cannot be written
     helper: subprocess.Popen[bytes] | None = None
     due, every, running = 0.0, _TURN, True
 
     def write() -> list[Chain]:
+        """Write a piece and the metrics, and return the member's chains."""
         _verify_space(backups)
         current.write()
         return report(config, current)
@@ -296,13 +319,13 @@ def archive(config: Config, stopping: threading.Event) -> None:
         running = not stopping.wait(_LOOK)
         try:
             current.read()
-        except (Gap, OSError):  # also if the data is gone, or its disk
+        except (Gap, OSError):  # OSError: the data or its disk is gone
             if current.size:
                 _verify_space(backups)
                 current.write()
             raise
         now = time.time()
-        is_due = not now < due <= now + every  # or the clock was set back
+        is_due = not now < due <= now + every  # also true if the clock was set back
         own = current.read_during(write) if is_due or current.size >= _LARGE or not running else []
         if is_due and running:
             if not own or not can_begin(own[-1].pieces):
@@ -314,45 +337,62 @@ def archive(config: Config, stopping: threading.Event) -> None:
 
 
 def _needs_keeping(config: Config, chain: Chain, now: float, every: float) -> bool:
-    """Whether there is something to do for ``keep``. What is old is removed once an hour: in an archive of 90 days, it
-    takes seconds to find.
+    """Return whether ``keep`` has work: a repository is configured, pruning is due, or the chain has no base snapshot.
+
+    Pruning is due only once an hour, because finding the old pieces in an archive of 90 days takes seconds.
     """
     return names_repository(os.environ) or now % _CLEANING < every or not has_base(config, chain)
 
 
 def period(config: Config, chain: Chain) -> float:
-    """How often pieces are written, and members take turns. Before its first snapshot, no moment of a chain can be
-    restored, so until then it is at least once a minute.
+    """Return the archiving period in seconds: how often a piece is written, and how often the members take turns.
+
+    The period is ``log_every``. While the chain has no base snapshot, it cannot be restored, so the period is at most a
+    minute.
     """
     every: float = config.values["log_every"]
     return every if has_base(config, chain) else min(every, _TURN)
 
 
 def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
-    """Whether there is a snapshot from which moments can be restored with a chain, also one that is ``stored`` outside
-    the hosts.
+    """Return whether the backup directory has a snapshot on which ``chain`` can be replayed.
+
+    With ``stored``, the snapshot that a restore leaves behind does not count, because it is not in the restic
+    repository.
     """
     taken = snapshots(config.values["directory"], config.values["cluster"])
     return any(is_base(snapshot, chain) for snapshot in taken if not stored or snapshot.problem != RESTORED_FROM)
 
 
 def shifted(turn: int, voters: int) -> int:
-    """Let another member begin each round. On a busy machine, one may only see every third period."""
+    """Shift a turn number by one for each completed round of ``voters`` turns, so that the order of members rotates.
+
+    On a busy machine, a member may run only in every third period, and could otherwise always miss its turn.
+    """
     return turn + turn // voters
 
 
 def next_period(now: float, every: float, offset: float) -> float:
-    """When the next period begins, which is at the same time on every host: one of them stores its log in each."""
+    """Return the start time of the next period of ``every`` seconds.
+
+    Periods are aligned to the epoch plus ``offset``.
+
+    The periods are the same on every host, so that one host in each period can store its WAL archive.
+    """
     return (now - offset) // every * every + every + offset
 
 
 def _verify_space(directory: str) -> None:
+    """Create the backup directory if needed, and raise ``SnapshotError`` if too little space is left for etcd."""
     make_directory(directory)
     verify_free(directory, _RESERVE, "etcd beside the archived log", SnapshotError, SHORTEN)
 
 
 def _sweep(directory: str, member_id: str) -> None:
-    """Remove what a killed process has left. Other members may be writing to the same directory."""
+    """Remove the partial files that a killed archiver of this member has left.
+
+    Other members may share the directory.
+    """
     for chain in (name for name in list_directory(directory) if f"-{member_id}-" in name):
         for name in list_directory(os.path.join(directory, chain)):
             if name.startswith(PARTIAL):
@@ -360,9 +400,10 @@ def _sweep(directory: str, member_id: str) -> None:
 
 
 def report(config: Config, current: Archive) -> list[Chain]:
-    """Write the metrics: until when the log is archived, since when any moment can be restored, and the last gap.
+    """Write the metrics of the WAL archive, and return the member's chains with the current chain last.
 
-    Returns the member's chains, the present one last.
+    The metrics say until when the WAL is archived, since when any point in time can be restored, and when the last gap
+    ended.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
@@ -383,10 +424,12 @@ def report(config: Config, current: Archive) -> list[Chain]:
 
 
 def keep(config: Config, member_id: str) -> str:
-    """What may take longer: remove what is old, take the snapshot with which a chain begins, and store the log in the
-    restic repository. Members take turns with the last two. Returns what was done.
+    """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
 
-    :raises SnapshotError: it failed.
+    Remove outdated pieces. If it is this member's turn, also take a base snapshot if the current chain has none, and
+    store the WAL archive in the restic repository if one is configured.
+
+    :raises SnapshotError: taking the snapshot or storing the archive failed.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     make_directory(backups)
@@ -414,7 +457,7 @@ def keep(config: Config, member_id: str) -> str:
         with storing(repository, programs, note, metrics=config.values):
             message = store_archive(repository, directory, own, seen.ids, expired_before=expired_before)
         done = "\n".join(filter(None, (done, message)))
-        write_whole(os.path.join(directory, _STORED + member_id), "", 0o644)  # its time is reported
+        write_whole(os.path.join(directory, _STORED + member_id), "", 0o644)  # the metrics report its modification time
     return done
 
 
@@ -425,9 +468,9 @@ def _expired_before(config: Config, now: float) -> float:
 
 
 def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
-    """Remove the pieces that no snapshot needs. Return the cluster's chains as they were before."""
+    """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal."""
     cluster, backups = config.values["cluster"], config.values["directory"]
-    taken = snapshots(backups)  # of all clusters: the names of some only differ in characters that no file has
+    taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name
     all_chains = chains(backups, cluster)
     cluster_ids = {chain.cluster_id for chain in all_chains}
     for chain in (*all_chains, *former_chains(backups, cluster, cluster_ids)):
@@ -437,18 +480,19 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
 
 
 def remove(pieces: t.Iterable[Piece]) -> None:
-    """Remove pieces, and directories without any."""
+    """Delete the files of these pieces, and their directories if those become empty."""
     for piece in pieces:
         hour = os.path.dirname(piece.path)
         remove_file(piece.path)
         for directory in (hour, os.path.dirname(hour)):
-            with contextlib.suppress(OSError):  # it has others
+            with contextlib.suppress(OSError):  # the directory is not empty
                 os.rmdir(directory)
 
 
 def main(arguments: t.Sequence[str]) -> None:
-    """Carry out what the first argument says: archive the ``log``, ``keep`` it, or take or store a ``snapshot``. The
-    next one is the path of the configuration.
+    """Run the subcommand ``snapshot``, ``log`` or ``keep`` of the host tool, and exit with a message if it fails.
+
+    ``arguments`` are the subcommand, the path of ``backup.json``, and the further arguments of the subcommand.
     """
     task, path, *more = arguments
     try:
@@ -463,7 +507,7 @@ def main(arguments: t.Sequence[str]) -> None:
                 _print(done)
             return
         stopping = threading.Event()
-        # Not in this thread: it may hold the lock of what is set.
+        # Set the event from another thread: the interrupted thread may be holding the event's lock.
         signal.signal(signal.SIGINT, lambda *_received: threading.Thread(target=stopping.set).start())
         archive_always(config, stopping)
     except (SnapshotError, OSError) as failure:
@@ -473,7 +517,7 @@ def main(arguments: t.Sequence[str]) -> None:
 
 
 def archive_always(config: Config, stopping: threading.Event) -> None:
-    """Archive the log until ``stopping`` is set, whatever happens to it.
+    """Archive the WAL until ``stopping`` is set. After a gap or an error, print the reason and start again.
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
         when it started, so systemd has to start the unit again.
@@ -494,11 +538,12 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
             if text != told or has_worked:
                 told = text
                 _print(text)
-            # Nearly at once, as after a restore. If that fails again, less and less often.
+            # Retry almost at once, for example after a restore, and back off if the retry fails too.
             pause = _LOOK if has_worked else min(2 * pause, _RETRY) or _LOOK
             stopping.wait(pause)
 
 
 def _print(text: str) -> None:
+    """Write a line to stdout, and flush it."""
     sys.stdout.write(f"{text}\n")
     sys.stdout.flush()

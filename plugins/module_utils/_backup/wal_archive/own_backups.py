@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a restic repository has of one cluster, though others of the same name use it, too."""
+"""Find and fetch the backups of one cluster in a restic repository that clusters with the same name may share."""
 
 from __future__ import annotations
 
@@ -26,11 +26,15 @@ from .stored import Kept
 from .stored_logs import StoredLog, logs_to_read, parse_log
 
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
-_COMPARED = 3  # descriptions that are read if entries lack a state, besides descriptions from the future
+# how many descriptions are read for entries without a raft state; entries dated in the future do not count
+_COMPARED = 3
 
 
 class Listed(t.NamedTuple):
-    """A snapshot in the repository, whose ``path`` is the ID of its entry, with its state as far as that is known."""
+    """A snapshot in the repository, with its raft state as far as that is known.
+
+    ``snapshot.path`` is the entry's ID.
+    """
 
     snapshot: Snapshot
     state: RaftState
@@ -46,9 +50,10 @@ class Compared(t.NamedTuple):
 
 
 class OwnBackups(Restic):
-    """The snapshots of the cluster with an identity. ``option`` chooses another one by its ``ID``.
+    """The backups in a restic repository that belong to the cluster with a given identity.
 
-    ``compared`` collects the backups with the cluster's last ID that were considered for the latest state.
+    ``option`` is shown in remedies, and tells the user how to choose another cluster by its ID. ``compared`` collects
+    the backups with the cluster's last ID that were considered for the latest state.
     """
 
     def __init__(
@@ -68,14 +73,16 @@ class OwnBackups(Restic):
         self.compared: list[Compared] = []
 
     def others(self) -> list[Candidate]:
-        """The other clusters with this name that have snapshots there."""
+        """Return the other clusters with this name that have snapshots in the repository."""
         return self._own_and_others()[1]
 
     def verified_others(self) -> list[Candidate]:
-        """The same before a restore.
+        """Return ``others()``, after checking that the user probably means to restore this cluster's own backups.
 
-        :raises SnapshotError: this cluster has probably taken the place of another one, whose backup may be meant.
-            Whoever has named a cluster by its ID, so that no more is known of it, is not asked.
+        The check is skipped if the user has chosen the cluster by its ID, in which case the identity has nothing but
+        IDs.
+
+        :raises SnapshotError: this cluster has probably replaced another cluster, whose backups may be meant.
         """
         own, others = self._own_and_others()
         exists = self._identity.ids and self._identity != Identity(self._identity.ids)
@@ -88,8 +95,9 @@ class OwnBackups(Restic):
         return others
 
     def like(self) -> list[Candidate]:
-        """The clusters with this name that have snapshots there, and those of other names whose members had the
-        addresses of this one's.
+        """Return the clusters in the repository that have this cluster's name, or another name but matching members.
+
+        The cluster with the latest backup comes first, and clusters with backups dated in the future come last.
         """
         entries_by_name: dict[str, list[Entry]] = {}
         for entry in self._latest_first(of_all=True):
@@ -105,19 +113,22 @@ class OwnBackups(Restic):
 
     @property
     def remedy(self) -> str:
-        """How to choose one of several clusters."""
+        """The remedy that tells the user how to choose one of several clusters."""
         return f"Add the ID of one: {self._option}"
 
     def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
+        """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others."""
         found = self._candidates(self._latest_first())
         owner = owner_among(self._identity, [candidate.identity for candidate in found])
         own = [candidate for candidate in found if owner is not None and is_of(candidate.identity, owner)]
         return own, [candidate for candidate in found if candidate not in own]
 
     def _own(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
-        """The snapshots of the cluster. If it has lost its data, it has no ID, and all are compared.
+        """Yield the snapshots among these entries that belong to the cluster.
 
-        :raises SnapshotError: then it is not certain which are its own.
+        A cluster that has lost its data has no ID, so it is matched by the names and addresses of its members.
+
+        :raises SnapshotError: the cluster has no ID, and it is not certain which snapshots belong to it.
         """
         if self._identity.ids:
             yield from of_cluster(self._identity.ids, map(self._known, newest_first))
@@ -131,9 +142,9 @@ class OwnBackups(Restic):
         yield from (snapshot for identity, snapshot in taken if owner is not None and is_of(identity, owner))
 
     def _candidates(self, newest_first: t.Sequence[Entry]) -> list[Candidate]:
-        """The clusters that have these entries.
+        """Return one candidate for each cluster that these entries belong to.
 
-        Of those that released versions have stored, only the first and the last one of each member are read.
+        Entries of earlier releases have no ID tags. Only the first and the last such entry of each member are read.
         """
         ends: dict[str, list[Entry]] = {}
         for entry in newest_first:
@@ -149,7 +160,11 @@ class OwnBackups(Restic):
         )
 
     def _identified(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
-        """Snapshots with the members of their clusters, which only descriptions have. Of each cluster, one is read."""
+        """Yield a snapshot for each entry, including the members of its cluster.
+
+        Only the description file lists the members, so one description is read for each cluster and reused for its
+        other entries.
+        """
         read: list[Snapshot] = []
         now = time.time()
         for entry in newest_first:
@@ -157,7 +172,8 @@ class OwnBackups(Restic):
             ids = set(known_ids(tagged.ids))
             of_same = [snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)]
             same = next(iter(of_same), None)
-            # A snapshot from the future must not stand for its cluster, so the next one is read for its revision.
+            # A snapshot dated in the future must not represent its cluster, so read the next description for its
+            # revision.
             if same is None or not any(tagged.revision or not is_in_future(each.time, now) for each in of_same):
                 read.append(self._described(entry))
                 yield read[-1]
@@ -165,8 +181,9 @@ class OwnBackups(Restic):
                 yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
 
     def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
-        """List the cluster's snapshots, the newest state first. With a time, list the snapshots ``before`` that time,
-        the latest first.
+        """List the cluster's snapshots, the newest raft state first.
+
+        If ``before`` is set, list only the snapshots up to that time, the latest timestamp first.
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
@@ -219,7 +236,7 @@ class OwnBackups(Restic):
         return self.fetch_snapshot(newest, directory)
 
     def fetch_snapshot(self, listed: Listed, directory: str) -> Snapshot:
-        """Restore a snapshot into ``directory``.
+        """Restore a listed snapshot into ``directory``, and return the snapshot with its local path.
 
         :raises SnapshotError: restic failed, or the entry has no snapshot.
         """
@@ -230,10 +247,11 @@ class OwnBackups(Restic):
         raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
 
     def fetch_logs(self, directory: str, ids: t.Sequence[str], moment: float | None = None) -> t.Iterator[str]:
-        """Restore the WAL archives that may have a moment, by default the latest state. The best archive comes first.
+        """Fetch the WAL archives that may cover the time ``moment``, by default the latest state, one at a time.
 
-        Each archive gets its own directory below ``directory``, because the pieces of two timelines have the same
-        numbers. Yield the backup directory in it. Archives of clusters with other IDs are left out.
+        Yield the local backup directory of each archive, the best archive first. Each archive has its own directory
+        below ``directory``, because the pieces of two timelines have the same numbers. Archives of clusters with IDs
+        other than ``ids`` are skipped.
         """
         logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
         chosen = logs_to_read(logs, moment, time.time())
@@ -244,12 +262,17 @@ class OwnBackups(Restic):
             yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
 
     def _fetch_log(self, log: StoredLog, directory: str) -> str:
+        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it."""
         self._restore(log.id, directory)
         archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
         return next(archives, directory)
 
     def _restore(self, entry: str, directory: str) -> None:
-        """:raises Refused: a member on the same disk would have no space left."""
+        """Restore the repository entry with the ID ``entry`` into ``directory``.
+
+        :raises Refused: too little space would be left for a member on the same disk.
+        :raises SnapshotError: restic failed, or the entry contains something other than plain files and directories.
+        """
         size = content(self._call("stats", "--json", "--no-lock", entry))["total_size"]
         os.makedirs(directory, exist_ok=True)
         verify_free(directory, space_for(size), "a restore from the restic repository")
@@ -261,14 +284,16 @@ class OwnBackups(Restic):
 
 
 def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
+    """Combine a snapshot with the raft state in its entry's tags, or else with only the snapshot's revision."""
     numbers = numbers_in(entry)[: len(RaftState._fields)]
     return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
 
 
 def _age_of(listed: Listed) -> Age:
+    """Return the values by which a listed snapshot is ordered."""
     return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
 
 
 def _member_of(entry: Entry) -> str:
-    """The name of the member that an entry was taken from, as the name of its file has it."""
+    """Return the member name in the snapshot file name of an entry, or an empty string if there is none."""
     return next((match[1] for match in map(_MEMBER.search, entry["paths"]) if match), "")

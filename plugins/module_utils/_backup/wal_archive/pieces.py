@@ -2,17 +2,19 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The archived log of a member: which pieces there are, and what they contain.
+"""Name, list, read and write the files of a member's WAL archive, and work out what they can restore.
 
-BACKUPS/CLUSTER.log/TIME-MEMBER-CLUSTER/HOUR/NUMBER-TIME-LAST[-RAFT].gz
+Replaying the WAL on the database of an earlier snapshot, the *base*, gives the database at any later point in time. The
+archive consists of *chains*. A chain is a part of one member's WAL without gaps, stored as numbered *pieces*::
 
-With an old snapshot's database, the log since then gives the database of any moment in between. A chain has a log
-without gaps, and its pieces are numbered. While nothing is written to the cluster, each piece replaces the one before.
-All that is needed to choose from them is in their names: when the log was read, the index of the last entry, and that
-of the newest raft snapshot, if the piece has one. A piece is compressed: a line of JSON, and then records as they are
-in the log. Its checksum is that of gzip.
+    BACKUPS/CLUSTER.log/TIME-MEMBER_ID-CLUSTER_ID/HOUR/NUMBER-TIME-LAST[-RAFT].gz
 
-The program that archives logs on hosts imports this.
+The file names have all that is needed to choose pieces: when the WAL was read, the index of the last entry, and the
+index of the raft snapshot if the piece contains one. A piece is a gzip file with one line of JSON, followed by records
+in the format of the WAL. The checksum of gzip protects the piece. While nothing is written to the cluster, each new
+piece replaces the previous piece.
+
+The host tool imports this module.
 """
 
 from __future__ import annotations
@@ -42,17 +44,19 @@ _LOGS = ".log"
 _STAMP = "%Y%m%dT%H%M%SZ"
 _CHAIN = re.compile(r"(\d{8}T\d{6}Z)-([0-9a-f]+)-([0-9a-f]+)\Z")
 _PIECE = re.compile(r"(\d{8})-(\d{8}T\d{6}Z)-([0-9a-f]+)(?:-([0-9a-f]+))?\.gz\Z")
-_GROWING = 86400.0  # seconds without a new piece after which a chain has ended
+_GROWING = 86400.0  # a chain without a new piece for this long has ended
 _HOUR = len("20261221T14")
-_UNCOMMITTED = 120.0  # seconds; a leader without a quorum accepts entries for an election timeout, 50 s at most
+_UNCOMMITTED = 120.0  # a leader without a quorum accepts entries for one election timeout, at most 50 s
 
 
 @dataclasses.dataclass(frozen=True)
 class Piece:
-    """``until`` is when the log was read, in seconds since the epoch. ``last`` is the raft index of the last entry.
+    """One file of a chain, as its name describes it.
 
-    ``raft`` is the index of the raft snapshot that the piece contains, ``None`` if it has none. etcd reads the log from
-    there on. It is 0 for a log that begins with the cluster.
+    * ``until``: when the WAL was read, in seconds since the epoch.
+    * ``last``: the raft index of the last entry.
+    * ``raft``: the index of the raft snapshot in the piece, or ``None`` if it has none. etcd replays the WAL from that
+      index on. The index is 0 for a WAL that starts at the cluster's bootstrap.
     """
 
     path: str
@@ -64,7 +68,7 @@ class Piece:
 
 @dataclasses.dataclass(frozen=True)
 class Chain:
-    """Pieces without a gap, of one member. ``cluster_id`` is hexadecimal."""
+    """Consecutive pieces of one member's WAL. The IDs are hexadecimal."""
 
     member_id: str
     cluster_id: str
@@ -72,20 +76,23 @@ class Chain:
 
     @property
     def is_whole(self) -> bool:
-        """Whether it begins with the cluster, which was empty. So it needs no snapshot."""
+        """Whether the chain starts at the bootstrap of an empty cluster, and therefore needs no base snapshot."""
         return self.pieces[0].number == 0 == self.pieces[0].raft
 
 
 @dataclasses.dataclass(frozen=True)
 class Content:
-    """What a piece contains besides ``records``.
+    """The JSON header of a piece. The field names are part of the stored format.
 
-    ``checksum`` is that of the record before the first one, and ``position`` where the last one ends in the member's
-    log. ``first`` is the lowest index of an entry, 0 if there is none. ``moments`` are times with the last index that
-    the log can have had then. They are exact from ``timed_from`` on: before it, nothing read the log. ``until`` is that
-    of the piece, whose name has whole seconds. ``applied`` is an index with its revision, 0 if unknown. ``metadata`` is
-    the record with the IDs of member and cluster, and ``raft_name`` and ``raft_data`` are the raft snapshot; all three
-    are hexadecimal or text.
+    * ``checksum``: the checksum of the WAL record before the piece's first record.
+    * ``position``: the ``Position`` of the last record in the member's WAL.
+    * ``first``, ``term``: the lowest index among the entries and the term of the last entry; 0 without entries.
+    * ``moments``: pairs of a time and the highest index that the WAL can have had at that time.
+    * ``timed_from``: the time from which ``moments`` is exact. Before that time, no archiver was reading the WAL.
+    * ``until``: the exact value of ``Piece.until``, which the file name has in whole seconds.
+    * ``applied``: an applied raft index and its revision; zeros if unknown.
+    * ``metadata``: the WAL's metadata record with the member ID and the cluster ID, in hexadecimal.
+    * ``raft_name``, ``raft_data``: the file name of the raft snapshot, and its content in hexadecimal.
     """
 
     checksum: int
@@ -105,46 +112,53 @@ class Content:
 
 
 def directory_of(backups: str, cluster: str) -> str:
-    """Where the log of a cluster is archived."""
+    """Return the directory of a cluster's WAL archive inside the backup directory ``backups``."""
     return os.path.join(backups, f"{plain_name(cluster)}{_LOGS}")
 
 
 def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
+    """Return the directory name for a chain that begins at the time ``begun``."""
     return f"{stamp_of(begun)}-{member_id}-{cluster_id}"
 
 
 def stamp_of(moment: float) -> str:
+    """Format seconds since the epoch as the UTC timestamp of file names, such as ``20261221T143000Z``."""
     return time.strftime(_STAMP, time.gmtime(moment))
 
 
 def _moment_of(stamp: str) -> float:
-    """The time of a piece. An archive of a week has ten thousand, so Python's parser only reads each hour."""
+    """Convert the timestamp in a piece's name to seconds since the epoch.
+
+    An archive of a week has ten thousand pieces, so the slow ``strptime`` is called only once for each hour.
+    """
     return _beginning_of(stamp[:_HOUR]) + 60.0 * int(stamp[_HOUR : _HOUR + 2]) + int(stamp[_HOUR + 2 : _HOUR + 4])
 
 
 @functools.lru_cache(maxsize=1)
 def _beginning_of(hour: str) -> int:
+    """Convert an hour such as ``20261221T14`` to seconds since the epoch."""
     return calendar.timegm(time.strptime(hour, _STAMP[: -len("%M%SZ")]))
 
 
 def chains(backups: str, cluster: str) -> tuple[Chain, ...]:
-    """All chains of a cluster, the newest last. A missing piece divides a chain into two."""
+    """List all chains of a cluster, ordered by their end time. A missing piece splits a chain in two."""
     return _chains_in(directory_of(backups, cluster))
 
 
 def former_chains(backups: str, cluster: str, cluster_ids: t.Container[str]) -> tuple[Chain, ...]:
-    """Those from before the cluster was renamed."""
+    """List the chains with one of ``cluster_ids`` that were archived under another name, before a rename."""
     others = [chains for name, chains in chains_by_name(backups).items() if name != plain_name(cluster)]
     return tuple(chain for of_name in others for chain in of_name if chain.cluster_id in cluster_ids)
 
 
 def chains_by_name(backups: str) -> dict[str, tuple[Chain, ...]]:
-    """The chains of each name that a cluster has, or has had, as it is in the names of files."""
+    """List all chains in the backup directory, by cluster name in the form that file names use."""
     names = [name for name in list_directory(backups) if name.endswith(_LOGS)]
     return {name[: -len(_LOGS)]: _chains_in(os.path.join(backups, name)) for name in names}
 
 
 def _chains_in(directory: str) -> tuple[Chain, ...]:
+    """List the chains in the directory of a WAL archive, ordered by their end time."""
     parts = []
     for name in list_directory(directory):
         match = _CHAIN.match(name)
@@ -156,7 +170,10 @@ def _chains_in(directory: str) -> tuple[Chain, ...]:
 
 
 def replaced(backups: str, cluster: str, before: float) -> list[Piece]:
-    """Pieces from before a time that have a later one with the same number. Those after it may be read just now."""
+    """List the pieces that a later piece with the same number has replaced, and that are older than ``before``.
+
+    More recent replaced pieces are omitted, because a restore may be reading them.
+    """
     directory = directory_of(backups, cluster)
     pieces = []
     for name in filter(_CHAIN.match, list_directory(directory)):
@@ -166,7 +183,7 @@ def replaced(backups: str, cluster: str, before: float) -> list[Piece]:
 
 
 def _pieces(chain: str) -> list[Piece]:
-    """All pieces by number and time."""
+    """List all pieces in the directory of a chain, sorted by number and time."""
     pieces = []
     for hour in list_directory(chain):
         folder = os.path.join(chain, hour)
@@ -180,7 +197,7 @@ def _pieces(chain: str) -> list[Piece]:
 
 
 def without_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
-    """Pieces by number, divided where one is missing."""
+    """Split pieces that are sorted by number into runs of consecutive numbers."""
     numbered = itertools.groupby(enumerate(pieces), key=lambda item: item[1].number - item[0])
     return [tuple(piece for _position, piece in part) for _offset, part in numbered]
 
@@ -189,9 +206,9 @@ def without_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
 
 
 def index_at(pieces: t.Sequence[Piece], moment: float) -> int | None:
-    """An index that the log had reached by then; ``None`` if it was not archived yet.
+    """Return the last raft index that was archived by the time ``moment``, or ``None`` if the pieces begin later.
 
-    If a clock was set back, the moment may have come twice. The first time counts, so that nothing is missing.
+    If a clock was set back, the time may have occurred twice. The first occurrence counts, so that no entry is missed.
     """
     ends = [*(piece.until for piece in pieces[1:]), math.inf]
     last_before = (
@@ -201,13 +218,16 @@ def index_at(pieces: t.Sequence[Piece], moment: float) -> int | None:
 
 
 def raft_before(pieces: t.Iterable[Piece], index: int) -> Piece | None:
-    """The piece with the newest raft snapshot up to an index."""
+    """Return the piece with the newest raft snapshot at or before ``index``, or ``None`` if there is none."""
     candidates = [(piece.raft, piece) for piece in pieces if piece.raft is not None and piece.raft <= index]
     return max(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
 def needed_after(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
-    """The pieces to read on top of a database with all entries up to ``index``; none if they begin too late."""
+    """Return the pieces to replay on a database that has applied all entries up to ``index``.
+
+    The replay starts at the newest raft snapshot up to that index. The result is empty if the pieces begin too late.
+    """
     start = raft_before(pieces, index)
     if start is None:
         return ()
@@ -218,44 +238,48 @@ def needed_after(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
 
 
 def can_begin(pieces: t.Sequence[Piece]) -> bool:
-    """Whether the log can be read on top of a snapshot that is taken now."""
+    """Return whether these pieces could be replayed on a snapshot that is taken now."""
     return bool(needed_after(pieces, pieces[-1].last))
 
 
 def is_base(snapshot: Snapshot, chain: Chain) -> bool:
-    """Whether the log reaches back to a snapshot, so that moments after it can be restored."""
+    """Return whether the chain is of the snapshot's cluster and reaches back far enough to be replayed on it."""
     return bool(_needed_for_base(snapshot, chain))
 
 
 def _needed_for_base(snapshot: Snapshot, chain: Chain) -> tuple[Piece, ...]:
-    """The pieces to read on top of a snapshot; none if the log does not reach back to it."""
+    """Return the pieces to replay on a snapshot, or an empty tuple if the chain cannot be replayed on it."""
     if snapshot.cluster_id != chain.cluster_id:
         return ()
     return needed_after(chain.pieces, _index_of_base(snapshot, chain))
 
 
 def _index_of_base(snapshot: Snapshot, chain: Chain) -> int:
-    """Return the raft index of a snapshot. It may be from before the chain: a restored cluster begins with one."""
+    """Return the last raft index that was archived by the time of a snapshot.
+
+    If the snapshot is older than the chain, as the first snapshot of a restored cluster is, read the index from the
+    snapshot file.
+    """
     index = index_at(chain.pieces, snapshot.time)
     return raft_index(snapshot.path) if index is None else index
 
 
 def raft_index(path: str) -> int:
-    """Up to which entry of the log a snapshot has all; -1 if it is damaged."""
+    """Return the raft index of the last entry that a snapshot file includes, or -1 if the file is damaged."""
     with contextlib.suppress(DataError), contextlib.closing(Database(path)) as database:
         return database.applied()[0]
     return -1
 
 
 def first_base(chain: Chain, snapshots: t.Iterable[Snapshot]) -> Snapshot | None:
-    """The oldest snapshot after which moments can be restored with a chain."""
+    """Return the oldest snapshot on which the chain can be replayed, or ``None`` if there is none."""
     until = chain.pieces[-1].until
     oldest_first = sorted((taken for taken in snapshots if taken.time <= until), key=lambda taken: taken.time)
     return next((snapshot for snapshot in oldest_first if is_base(snapshot, chain)), None)
 
 
 def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
-    """From when to when any moment can be restored, the latest last."""
+    """Return the time spans ``(since, until)`` in which any point in time can be restored, oldest first."""
     spans = []
     for chain in all_chains:
         base = first_base(chain, snapshots)
@@ -266,13 +290,13 @@ def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -
 
 
 def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
-    """A sentence with the moments that can be restored."""
+    """Return a sentence that tells the user which time spans can be restored."""
     kept = ", ".join(f"from {moment_text(since)} to {moment_text(until)}" for since, until in joined(spans))
     return f"Any moment can be restored {kept}." if kept else "There is no archived log."
 
 
 def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
-    """Spans of time, with those that overlap as one."""
+    """Merge overlapping time spans, and return the spans in order."""
     merged: list[tuple[float, float]] = []
     for since, until in sorted(spans):
         if merged and since <= merged[-1][1]:
@@ -283,7 +307,11 @@ def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float],
 
 
 def outdated(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
-    """The pieces that no snapshot needs any more. A chain that still grows may be waiting for its first snapshot."""
+    """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
+
+    A chain without a base snapshot is kept until it has not grown for a day, because it may be waiting for its first
+    snapshot. A chain that starts at the bootstrap is kept completely for its first day.
+    """
     if chain.is_whole and now - chain.pieces[0].until < _GROWING:
         return ()
     base = first_base(chain, taken)
@@ -300,8 +328,8 @@ def outdated(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Pie
 
 
 def _first_kept(base: Snapshot, chain: Chain) -> int:
-    """Return the number of the first piece that has to stay for a snapshot."""
-    # One more piece is kept, as its last index shows where the next one begins.
+    """Return the number of the first piece that must be kept for a replay on the snapshot ``base``."""
+    # Keep one more piece, because its last index shows where the next piece begins.
     first = _needed_for_base(base, chain)[0].number - 1
     # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
     with_raft_snapshot = raft_before(chain.pieces, _index_of_base(base, chain))
@@ -309,7 +337,10 @@ def _first_kept(base: Snapshot, chain: Chain) -> int:
 
 
 def intact(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: float) -> tuple[Chain, ...]:
-    """The chains without pieces that are damaged, as far as a moment needs them."""
+    """Verify the pieces that are needed to restore the time ``moment``, and return the chains without damaged pieces.
+
+    A chain is split where a damaged piece is removed.
+    """
     parts = []
     for chain in all_chains:
         damaged = set(itertools.filterfalse(_is_whole, _needed_for(chain, taken, moment)))
@@ -319,7 +350,7 @@ def intact(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: f
 
 
 def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tuple[Piece, ...]:
-    """The pieces to read for a moment, after the newest snapshot before it."""
+    """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time."""
     before = [snapshot for snapshot in taken if snapshot.time <= moment]
     for base in sorted(before, key=lambda snapshot: snapshot.time, reverse=True):
         pieces = _needed_for_base(base, chain)
@@ -334,9 +365,9 @@ def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tup
 
 
 def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> Piece:
-    """Add a piece to the directory of a chain. ``piece`` has no path yet.
+    """Write a piece into the directory ``chain`` atomically, and return ``piece`` with its path set.
 
-    :raises OSError: it could not be written, and there is none.
+    :raises OSError: the piece could not be written. No file is left behind.
     """
     stamp = stamp_of(piece.until)
     folder = os.path.join(chain, stamp[:_HOUR])
@@ -355,15 +386,16 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
 
 
 def read_content(path: str) -> Content:
-    """What a piece contains, without its records.
+    """Read the header of a piece, without its records.
 
-    :raises SnapshotError: it is damaged.
+    :raises SnapshotError: the piece is damaged.
     """
     with _opened(path) as stream:
         return _content_of(stream.readline())
 
 
 def _is_whole(piece: Piece) -> bool:
+    """Return whether a piece can be read completely and has a valid checksum."""
     try:
         read_piece(piece.path)
     except SnapshotError:
@@ -372,9 +404,9 @@ def _is_whole(piece: Piece) -> bool:
 
 
 def read_piece(path: str) -> tuple[Content, bytes]:
-    """What a piece contains, and its records. The checksum is verified.
+    """Read the header and the WAL records of a piece, and verify its checksum.
 
-    :raises SnapshotError: it is damaged.
+    :raises SnapshotError: the piece is damaged.
     """
     with _opened(path) as stream:
         return _content_of(stream.readline()), stream.read()
@@ -382,6 +414,7 @@ def read_piece(path: str) -> tuple[Content, bytes]:
 
 @contextlib.contextmanager
 def _opened(path: str) -> t.Iterator[t.IO[bytes]]:
+    """Open a piece for reading, and convert read and parse errors in the ``with`` block to ``SnapshotError``."""
     try:
         with gzip.open(path) as stream:
             yield t.cast("t.IO[bytes]", stream)
@@ -390,18 +423,19 @@ def _opened(path: str) -> t.Iterator[t.IO[bytes]]:
 
 
 def _content_of(line: bytes) -> Content:
+    """Parse the JSON header line of a piece."""
     stored = json.loads(line)
     moments = tuple((moment, index) for moment, index in stored.pop("moments"))
     return Content(**{**stored, **{name: tuple(stored[name]) for name in ("position", "applied")}, "moments": moments})
 
 
 def reached_at(pieces: t.Sequence[Piece], moment: float) -> int:
-    """The index of the last entry that the log had at a moment, 0 if that is not known.
+    """Return the index of the last entry that the WAL had at the time ``moment``, or 0 if that is not known.
 
-    Entries that a new leader has replaced since then do not count. If a clock was set back, the moment may have come
-    twice. The last time counts.
+    Entries that a new leader replaced later do not count. If a clock was set back, the time may have occurred twice.
+    The last occurrence counts.
 
-    :raises SnapshotError: a piece is damaged, or nothing read the log then.
+    :raises SnapshotError: a piece is damaged, or no archiver was reading the WAL at that time.
     """
     ends = [piece.until for piece in pieces]
     spans = enumerate(zip([0.0, *ends], ends))
@@ -419,7 +453,11 @@ def reached_at(pieces: t.Sequence[Piece], moment: float) -> int:
 
 
 def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
-    """:raises SnapshotError: the last of these pieces has entries from that time, and it is not known which."""
+    """Check that the archiver was running at the time ``moment``.
+
+    :param pieces: the piece before that time, if there is one, and the piece that covers that time.
+    :raises SnapshotError: the second piece has entries without timestamps, which may be from before or after that time.
+    """
     if len(pieces) < 2:
         return
     before, after = (read_content(piece.path) for piece in pieces)
@@ -432,9 +470,9 @@ def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
 
 
 def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
-    """The lowest and the highest revision that the cluster can have had with an entry; 0 if that is not known.
+    """Return the lowest and the highest revision that the cluster can have had at a raft index, or zeros if unknown.
 
-    Every entry adds one revision at most.
+    The bounds follow from the revisions in nearby pieces, because every entry adds at most one revision.
 
     :raises SnapshotError: a piece is damaged.
     """
@@ -446,12 +484,12 @@ def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
 
 
 def committed(piece: Piece, following: t.Iterable[Piece]) -> int:
-    """The index of the last entry up to a piece that no later one has replaced."""
+    """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite."""
     return min([piece.last, *(first - 1 for first in _beginnings(following, piece.until + _UNCOMMITTED))])
 
 
 def _beginnings(pieces: t.Iterable[Piece], until: float) -> t.Iterator[int]:
-    """The lowest index in each piece that has entries, up to the first one after a time."""
+    """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``."""
     for piece in pieces:
         first = read_content(piece.path).first
         if first:

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let etcd apply the archived log of a member to an earlier database, and tell how much a member had at a moment.
+"""Replay a member's archived WAL on an earlier database, using a temporary etcd server.
 
-etcd reads all of a log at once, so it gets it in portions. It takes a raft snapshot after each, and reads the next one
-from there on. It runs as a member that the cluster does not have, so it never becomes the leader: one would end leases
-and add entries.
+etcd reads a whole WAL into memory, so the WAL is passed to it in portions. etcd takes a raft snapshot after each
+portion, and replays the next portion from there. The server runs with a member ID that the cluster does not have, so it
+never becomes the leader. A leader would expire leases and add entries.
 """
 
 from __future__ import annotations
@@ -40,23 +40,23 @@ from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
 from ..snapshot.server import Hash, TemporaryServer, serving
 from .pieces import Content, Piece, committed, read_content, read_piece
 
-PORTION = 32 << 20  # bytes of records, after which a portion ends. etcd needs several times as much memory
+PORTION = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
-_STRANGER = 1  # the ID of a member that no cluster has
-_LEADERLESS = 20  # seconds; shorter leases of the last moment would last longer afterwards
-_RESERVE = 256 << 20  # bytes that are left free for a member on the same disk
-# A member may need these to start with its data. Nothing else depends on them here.
+_STRANGER = 1  # a member ID that no cluster has
+_LEADERLESS = 20  # a longer time would extend the shorter leases among the last entries
+_RESERVE = 256 << 20  # left free for a member on the same disk
+# etcd may need these settings to start with a member's data. They have no other effect on the replay.
 _TOLERANT: dict[str, t.Any] = {"ETCD_MAX_LEARNERS": str(1 << 20), "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE": "true"}
-_SKIP = "write-only-skip-check"  # so that 3.6 starts where keys of the API v2 are left
+_SKIP = "write-only-skip-check"  # lets etcd 3.6 start with data that still has v2 keys
 _PAUSE = 0.05
 
 
 def replayed(programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str) -> Hash:
-    """Make the data directory of a member that has applied a log up to an index. Returns the hash of its content.
+    """Create ``data_dir`` by replaying archived pieces on a snapshot up to ``index``. Return the hash of the result.
 
-    For the parameters see ``begin`` and ``lay_out``.
+    See ``begin`` and ``lay_out`` for the parameters.
 
-    :raises SnapshotError: a file is damaged, or etcd does not start with it.
+    :raises SnapshotError: a file is damaged, or etcd does not start with the data.
     """
     begin(base, raft, data_dir)
     while True:
@@ -67,11 +67,11 @@ def replayed(programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piec
 
 
 def begin(base: str, raft: Piece, data_dir: str) -> None:
-    """Make a data directory without a log.
+    """Create a data directory with the base snapshot's database and a raft snapshot, but without a WAL.
 
-    :param base: a snapshot; empty for a log that begins with the cluster.
-    :param raft: the piece with the raft snapshot from which etcd reads the log.
-    :raises SnapshotError: a file is damaged, or there is no space.
+    :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
+    :param raft: the piece with the raft snapshot from which etcd replays the WAL.
+    :raises SnapshotError: a file is damaged, or there is not enough disk space.
     """
     database = os.path.join(data_dir, "member", "snap")
     os.makedirs(database, mode=0o700)
@@ -90,6 +90,7 @@ def begin(base: str, raft: Piece, data_dir: str) -> None:
 
 
 def _adapted(_piece: Piece, content: Content, records: bytes) -> bytes:
+    """Return a piece's records without metadata records and v2 requests. This is the default for ``lay_out``."""
     return adapted(records, content.checksum, bytes.fromhex(content.metadata))
 
 
@@ -100,12 +101,14 @@ def lay_out(
     adapt: t.Callable[[Piece, Content, bytes], bytes] = _adapted,
     end: Piece | None = None,
 ) -> int:
-    """Write the next portion of the log up to an index. Returns up to which entry etcd takes a raft snapshot.
+    """Replace the WAL in ``data_dir`` with the next portion of the pieces, committed up to ``index`` at most.
 
-    It does if there are two more than in the one before, so the last portion has an entry without content at its end.
+    Return the index that etcd's next raft snapshot will reach, which is ``index`` for the last portion. etcd only takes
+    a raft snapshot two entries after the previous raft snapshot, so the last portion ends with an additional empty
+    entry.
 
-    :param adapt: makes records of a piece that etcd can apply.
-    :param end: after this piece, a portion ends even if it is small.
+    :param adapt: a function that converts the records of a piece to records that etcd can apply.
+    :param end: a piece after which the portion ends even if it is small.
     """
     database, log = os.path.join(data_dir, "member", "snap"), os.path.join(data_dir, "member", "wal")
     shutil.rmtree(log, ignore_errors=True)
@@ -139,13 +142,14 @@ def lay_out(
 def applied(
     programs: Programs, data_dir: str, index: int, *, alone: bool = False, **settings: t.Any
 ) -> t.Iterator[TemporaryServer]:
-    """A server that has applied its log up to an index, and has written that to its database.
+    """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
-    Without others, etcd does not write what it has applied in the last moment before it ends. It does so before it
-    takes a raft snapshot. With the log of a member itself, it runs ``alone``, and elects no leader for some seconds. A
-    learner never does, so the log must say that its entries are committed.
+    Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
+    them before it takes a raft snapshot, so this function waits for that raft snapshot.
 
-    :raises SnapshotError: etcd does not start with this data, or does not apply the log.
+    :param alone: set this if the WAL is a member's own. The server then runs as a single member, and elects no leader
+        for some seconds. A learner never elects a leader, so the WAL must mark its entries as committed.
+    :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
     """
     database = os.path.join(data_dir, "member", "snap")
     skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP} if programs.knows(_SKIP) else {}
@@ -167,11 +171,15 @@ def applied(
 
 
 def _verify_space(directory: str, needed: int = 0) -> None:
-    """:raises SnapshotError: a member on this disk would have too little."""
+    """Check that the disk has ``needed`` bytes free, plus a reserve for a member on the same disk.
+
+    :raises SnapshotError: there is not enough space.
+    """
     verify_free(directory, needed + _RESERVE, "the log beside the member", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:
+    """Return whether the directory ``database`` has a complete raft snapshot at or after ``index``. 0 needs none."""
     name, reached = raft_snapshot(database)
     if reached < index or not name:
         return not index
@@ -179,7 +187,10 @@ def _has_snapshot(database: str, index: int) -> bool:
 
 
 def _mark(raft: str) -> dict[int, int | bytes]:
-    """What the log has about a raft snapshot: index, term, and the IDs of the members."""
+    """Return the fields of the WAL record for the raft snapshot file ``raft``: index, term and member IDs.
+
+    If there is no such file, index and term are 0.
+    """
     data = read_file(raft) if os.path.isfile(raft) else b""
     metadata = fields(message(fields(message(fields(data), 2)), 2))
     mark: dict[int, int | bytes] = {1: number(metadata.get(2)), 2: number(metadata.get(3))}
@@ -187,7 +198,7 @@ def _mark(raft: str) -> dict[int, int | bytes]:
 
 
 def _head(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
-    """The beginning of a log, up to the records of a piece."""
+    """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow."""
     cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
     metadata, raft = encoded({1: _STRANGER, 2: cluster_id}), encoded(mark)
     first = crc32c(metadata, content.checksum)

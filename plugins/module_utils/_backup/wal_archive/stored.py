@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a directory has of one cluster, though others have its name, and how much a member had at a moment."""
+"""Find the backups of one cluster in a backup directory, and read a member's raft state at a point in time."""
 
 from __future__ import annotations
 
@@ -18,15 +18,15 @@ from ..snapshot.order import Age, read_state, sort_newest_first
 from .pieces import Chain, Piece, chains_by_name, reached_at, read_piece, revisions_at
 from .timeline import read_end
 
-# --- What a directory has of each cluster with a name. Its ID tells a cluster from others, whatever they are called ---
+# --- Group the backups in a directory by cluster. Clusters are distinguished by ID, whatever their names are ---
 
-_RENAMING = 3600.0  # seconds in which all members get the new name
+_RENAMING = 3600.0  # the time within which all members of a renamed cluster use the new name
 
 
 class Kept(t.NamedTuple):
-    """The archived log of a cluster, the newest chain last, and its snapshots, the newest first.
+    """The backups of a cluster: its WAL archive, the newest chain last, and its snapshots, the newest first.
 
-    Both are ordered by the cluster's state and not by their timestamps, see ``_snapshot.order``.
+    Both are ordered by the cluster's raft state and not by their timestamps, see ``snapshot.order``.
     """
 
     chains: tuple[Chain, ...]
@@ -34,22 +34,22 @@ class Kept(t.NamedTuple):
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """All IDs that the cluster had, the last one first."""
+        """All IDs that the cluster has had, the most recent ID first."""
         ids = [cluster_id for snapshot in self.snapshots for cluster_id in snapshot.ids]
         return tuple(dict.fromkeys([*ids, *(chain.cluster_id for chain in reversed(self.chains))]))
 
     @property
     def identity(self) -> Identity:
-        """What the snapshots say of the cluster. Those of released versions only name the member that took them."""
+        """The cluster's identity according to its snapshots. Early releases named only the member that took them."""
         urls = [url for snapshot in self.snapshots for listed in snapshot.members.values() for url in listed]
         names = [name for snapshot in self.snapshots for name in (*snapshot.members, snapshot.member)]
         return Identity(known_ids(self.ids), peer_addresses(urls), tuple(dict.fromkeys(names)))
 
 
 def kept_of(backups: str, cluster: str, ids: t.Collection[str]) -> Kept:
-    """What there is of the cluster that had one of these IDs, or of the only one with this name.
+    """Return the backups in a directory of the cluster that had one of ``ids``, or of the only cluster with this name.
 
-    :raises SnapshotError: several have this name, and the IDs are unknown.
+    :raises SnapshotError: ``ids`` is empty, and several clusters have this name.
     """
     clusters = [kept for kept in kept_clusters(backups, cluster) if not ids or not set(ids).isdisjoint(kept.ids)]
     if len(clusters) > 1 and not ids:
@@ -62,9 +62,10 @@ def kept_of(backups: str, cluster: str, ids: t.Collection[str]) -> Kept:
 
 
 def kept_clusters(backups: str, cluster: str) -> tuple[Kept, ...]:
-    """The clusters that have, or had, this name. Each has what is from before it was renamed or restored, too.
+    """Return the backups in a directory for each cluster that has or had the name ``cluster``.
 
-    A name that is still in use is not a former one, but that of a cluster that was copied with its IDs.
+    Backups from before a rename or a restore are included. Another name that is still in use is not a previous name: it
+    belongs to a cluster that was copied with its IDs.
     """
     rest, chains = list(snapshots(backups)), chains_by_name(backups)
     clusters = []
@@ -82,10 +83,13 @@ def kept_clusters(backups: str, cluster: str) -> tuple[Kept, ...]:
 def _under_any_name(
     name: str, ids: t.Container[str], taken: t.Sequence[Snapshot], chains: t.Mapping[str, t.Sequence[Chain]]
 ) -> Kept:
-    """What a cluster has under a name and its former ones; nothing if it has never had it."""
+    """Select the backups that the cluster with ``ids`` has under ``name`` and under its previous names.
+
+    The result is empty if the cluster never had this name.
+    """
     own = [(other, chain) for other, of_name in chains.items() for chain in of_name if chain.cluster_id in ids]
     spans = [(other, chain.pieces[0].until, chain.pieces[-1].until) for other, chain in own]
-    # A snapshot that was made from the log has no ID. Its time is from before it was made.
+    # A snapshot from a WAL replay has no cluster ID. Its time is the restored point in time, not when it was created.
     spans += [(plain_name(each.cluster), each.time if each.cluster_id else math.inf, each.time) for each in taken]
     begun = min((since for other, since, _until in spans if other == name), default=-math.inf)
     in_use = {other for other, _since, until in spans if other != name and until > begun + _RENAMING}
@@ -96,6 +100,7 @@ def _under_any_name(
 
 
 def _sorted(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
+    """Order chains and snapshots by raft state, as ``Kept`` requires."""
     newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
     if len(chains) > 1:
         ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
@@ -107,15 +112,15 @@ def _sorted(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
     return Kept(tuple(chains), tuple(newest_first))
 
 
-# --- How much a member had at a moment, from its archived log. That of all members is compared before a restore ---
+# --- A member's raft state at a point in time. A restore compares the states of all members ---
 
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """The last entry in a member's log. ``revisions`` are those that it can have, see ``revisions_at``.
+    """The last entry in a member's WAL. ``revisions`` are the bounds of its revision, see ``revisions_at``.
 
-    The log with the highest term, and then index, has everything that was acknowledged. Without the term, a leader that
-    was cut off could count as further than the others, with entries that no other member has.
+    The WAL with the highest term, and then the highest index, has all acknowledged writes. By index alone, a leader
+    that was cut off could appear to be ahead, with entries that no other member has.
     """
 
     term: int = 0
@@ -124,9 +129,9 @@ class State:
 
 
 def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
-    """What a member had at a moment; zeros if that is not known.
+    """Return a member's state at the time ``moment`` from its chains, or a state of zeros if that is not known.
 
-    Only the chain of that time counts: in a restored cluster, indexes begin anew.
+    Only the chain that covers this time counts, because raft indexes start again in a restored cluster.
     """
     begun = [chain.pieces for chain in all_chains if chain.pieces[0].until <= moment]
     with contextlib.suppress(SnapshotError):
@@ -134,14 +139,14 @@ def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
             pieces = next((each for each in reversed(begun) if moment <= each[-1].until), begun[-1])
             index = reached_at(pieces, moment)
             lowest, highest = revisions_at(pieces, index)
-            highest = highest if moment <= pieces[-1].until else 0  # more may not be archived yet
+            highest = highest if moment <= pieces[-1].until else 0  # later entries may not be archived yet
             archived = sum(piece.until < moment for piece in pieces) + 1
             return State(_term_of(pieces[:archived], index), index, (lowest, highest))
     return State()
 
 
 def _term_of(pieces: t.Sequence[Piece], index: int) -> int:
-    """The term of an entry; 0 if these pieces do not have it. The last one with this index counts.
+    """Return the term of the last written entry with this raft index, or 0 if the pieces have no such entry.
 
     :raises SnapshotError: a piece is damaged.
     """

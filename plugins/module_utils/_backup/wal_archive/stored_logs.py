@@ -23,8 +23,8 @@ from ..snapshot.restic import Entry, Restic, ids_in, numbers_in
 from .pieces import Chain, read_content
 from .timeline import read_end
 
-_TIMELINE = "timeline="  # begins a tag, which the first timeline of a member does not have
-_MAX_FORGOTTEN = 1000  # entries for one command line
+_TIMELINE = "timeline="  # prefix of the tag; the first timeline of a member has no such tag
+_MAX_FORGOTTEN = 1000  # limits the length of restic's command line
 
 
 class LogEnd(t.NamedTuple):
@@ -46,7 +46,7 @@ class LogEnd(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class StoredLog:
-    """An entry with a WAL archive. ``end`` is ``None`` in entries from before timelines were tracked."""
+    """A repository entry with a WAL archive. ``end`` is ``None`` in entries from before timelines were tracked."""
 
     id: str
     member: str
@@ -62,7 +62,7 @@ class StoredLog:
 
 
 def parse_log(entry: Entry) -> StoredLog:
-    """Convert an entry of ``restic snapshots``."""
+    """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``."""
     tags, numbers = entry["tags"], numbers_in(entry)
     size = len(LogEnd._fields)
     return StoredLog(
@@ -85,7 +85,7 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
 
 
 def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) -> list[StoredLog]:
-    """Return the entries that may have a moment, by default the latest state. The best entry comes first."""
+    """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first."""
 
     def age_of(log: StoredLog) -> Age:
         if log.end is None:
@@ -95,9 +95,9 @@ def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) 
     newest_first = sort_newest_first(last_entries(logs, now), age_of)
     if moment is None:
         return newest_first
-    # For an earlier moment, a timeline only has the state of the image.
+    # For a time before its start, a timeline only has the state of the disk image.
     begun = [log for log in newest_first if log.end is None or log.end.since <= moment]
-    # Without timelines, the last entry may be from after a reset. The first entries after the moment are not.
+    # Without timelines, the last entry may be from after a reset. So also try the first entries after the time.
     untracked = [log for log in logs if log.end is None and log.stored_at >= moment and log not in begun]
     fallbacks = sorted(untracked, key=lambda log: log.stored_at)[:2]
     return [*sorted(begun, key=lambda log: log.until + 1 <= moment), *fallbacks]
@@ -111,9 +111,12 @@ def store_archive(
     *,
     expired_before: float | None = None,
 ) -> str:
-    """Store the archive in ``directory``. Return a message if this begins a new timeline.
+    """Store the WAL archive in ``directory`` in the repository.
 
-    :param own: the chains of the member, the chain that is growing last.
+    Return a message if a new timeline begins, else ``""``.
+
+    :param own: the chains of the member, with the current chain last.
+    :param ids: the IDs that the cluster has had.
     :param expired_before: if set, forget the entries that the new entry replaces, and the timelines that ended before
         this time.
     :raises SnapshotError: restic failed, or the last piece is damaged.
@@ -144,7 +147,10 @@ def store_archive(
 
 
 def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
-    """Return whether the archive on the host has the last piece of a stored archive."""
+    """Return whether the chains on the host include the last piece of a stored archive.
+
+    An entry from before timelines were tracked always counts as included.
+    """
     if log.end is None:
         return True
     for piece in (piece for chain in own for piece in chain.pieces):
@@ -156,7 +162,7 @@ def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
 
 
 def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
-    """Return when a chain was first written after the previous timelines had ended, or 0 if there are none."""
+    """Return the time of the chain's first piece after the ``previous`` timelines ended, or 0 if there are none."""
     if not previous:
         return 0
     ended = max((log.until for log in previous if log.until <= chain.pieces[-1].until), default=0.0)

@@ -4,8 +4,8 @@
 
 """Compare archived WALs with each other and with snapshots.
 
-A machine that is reset to an image keeps its cluster ID and member ID, and writes other entries with the same indexes.
-The WAL from before the reset and the WAL from after the reset are two timelines of one cluster.
+A machine that is reset to an image keeps its cluster ID and member ID, and writes different entries with the same
+indexes. The WAL from before the reset and the WAL from after the reset are two timelines of one cluster.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from .pieces import Chain, read_content, revisions_at
 
 
 def read_end(chain: Chain) -> RaftState:
-    """Read how far a chain goes. Damaged pieces are skipped."""
+    """Return the revision, term and raft index at the end of a chain. Damaged pieces are skipped."""
     revision = term = 0
     for piece in reversed(chain.pieces):
         with contextlib.suppress(SnapshotError):

@@ -138,7 +138,7 @@ def able_to_read(programs: Programs, version: str) -> Programs:
             config_dir = os.path.dirname(os.path.dirname(programs.directory))
             return Programs(copied_programs(release, config_dir), owner=programs.owner)
     raise Refused(
-        f"The moment is of etcd {version}, which {own} cannot read, and this host has no {release}.",
+        f"The backup is from etcd {version}, which etcd {own} cannot read, and this host has no {release}.",
         remedy="Install it.",
         needs={"release": release, "version": version},
     )
@@ -162,9 +162,9 @@ def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collectio
     all_chains, taken = kept_of(backups, cluster, ids)
     replay = choose_whole(all_chains, taken, moment)
     if replay is None:
-        when = "any moment" if moment is None else moment_text(moment)
+        when = "any point in time" if moment is None else moment_text(moment)
         kept = restorable_text(restorable(all_chains, taken))
-        raise SnapshotError(f"{backups} has no snapshot and log from which {when} can be restored. {kept}")
+        raise SnapshotError(f"{backups} has no snapshot and WAL archive from which {when} can be restored. {kept}")
     return replay
 
 
@@ -202,7 +202,7 @@ def stored_moment(
     except SnapshotError as error:
         problem = str(error)
     if moment is not None:
-        text = f"The restic repository has no log from which {moment_text(moment)} can be restored."
+        text = f"The restic repository has no WAL archive from which {moment_text(moment)} can be restored."
         raise SnapshotError(f"{text} {problem}".strip())
     os.replace(snapshot.path, file)
     problem = f"without the log since then: {problem}" if problem else snapshot.problem

@@ -145,7 +145,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """
     directory = os.path.dirname(datadir.beside(data_dir))
     os.makedirs(directory, exist_ok=True)
-    verify_free(directory, copies * (size + _LOGS), "restoring beside the present data")
+    verify_free(directory, copies * (size + _LOGS), "restoring next to the current data")
 
 
 def verify_quota(space: Space) -> None:
@@ -155,7 +155,7 @@ def verify_quota(space: Space) -> None:
     """
     if not space.has_room:
         raise Refused(
-            f"The snapshot has {size_text(space.size)}, and with quota-backend-bytes of {space.limit} "
+            f"The snapshot's size is {size_text(space.size)}. With quota-backend-bytes of {space.limit} "
             f"({size_text(space.limit)}), the restored cluster would accept no writes.",
             remedy=f"Set quota-backend-bytes in etcd_settings to {space.least_quota} at least.",
         )

@@ -94,7 +94,7 @@ def check_certificate(endpoint: str, connection: Connection, *, transport: str) 
         else:
             return
     raise Refused(
-        f"With authentication on, this would be locked out: {connection.client_cert} has a common name, and etcd's "
-        "HTTP gateway refuses such client certificates then.",
+        f"This client would be locked out once authentication is enabled: {connection.client_cert} has a common name, "
+        "and etcd's HTTP gateway rejects such client certificates while authentication is enabled.",
         remedy=f"Use a certificate without a common name, or gRPC.{why}",
     )

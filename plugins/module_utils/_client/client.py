@@ -502,7 +502,7 @@ def next_length(page: KeyPage) -> int:
 def _too_many(prefix: bytes, count: int) -> InvalidInput:
     """Build the error for a prefix whose keys exceed the limits of ``get_prefix``."""
     return InvalidInput(
-        f"{count} keys begin with {prefix.decode('utf-8', 'replace')!r}. At once, {MOST_KEYS} keys with "
-        f"{MOST_BYTES >> 20} MiB can be read.",
+        f"{count} keys begin with {prefix.decode('utf-8', 'replace')!r}. One read is limited to {MOST_KEYS} keys and "
+        f"{MOST_BYTES >> 20} MiB of values.",
         remedy="Use a longer prefix.",
     )

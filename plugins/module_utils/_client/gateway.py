@@ -78,7 +78,9 @@ _ERROR_RULES = (
     _ErrorRule("invalid auth token", Unauthenticated),
     _ErrorRule("revision of auth store is old", Unauthenticated),
     _ErrorRule(
-        "invalid auth management", Rejected, "etcd needs root and its role for this: disable authentication first."
+        "invalid auth management",
+        Rejected,
+        "etcd needs the user root with the role root while authentication is enabled. Disable authentication first.",
     ),
     _ErrorRule("user name not found", NotFound),
     _ErrorRule("role name not found", NotFound),
@@ -447,7 +449,7 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
         context = ssl.create_default_context(cafile=connection.ca_path)
     except OSError as error:
         raise InvalidInput(
-            f"The certificate authorities in {connection.ca_path} (ca_path) cannot be read: {error}.",
+            f"The CA certificates in {connection.ca_path} (ca_path) cannot be read: {error}.",
             remedy="Set ca_path to a file in PEM format. `openssl x509 -inform der` converts a binary .cer file.",
         ) from error
     # Python 3.13 is stricter than etcd: it rejects CA certificates without the key usage extension.
@@ -490,7 +492,7 @@ def _unreachable(endpoint: str, error: Exception, seconds: float, *, identified:
     if isinstance(error, (ssl.SSLEOFError, ConnectionResetError)) and identified is not None:
         why, remedy = " without an answer", "If the server has listen-client-http-urls, use one of these."
         if not identified:
-            why = ", as servers do that require a client certificate"
+            why = ", probably because it requires a client certificate"
             remedy = f"Set client_cert and client_key. {remedy}"
         return Unreachable(f"{endpoint} closed the connection{why}.", endpoint=endpoint, remedy=remedy)
     if isinstance(error, ssl.SSLError) and not isinstance(error, socket.timeout):

@@ -64,7 +64,7 @@ class GrpcTransport(GatewayTransport):
         if not connection.validate_certs and endpoint.startswith("https:"):
             raise InvalidInput(
                 "The transport grpc does not support validate_certs=false.",
-                remedy="Set ca_path to the certificate authority instead, or transport to gateway.",
+                remedy="Set ca_path to the CA certificate instead, or set transport to gateway.",
             )
         self._grpc = _grpc()
         self._messages = load_messages()

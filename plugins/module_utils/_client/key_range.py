@@ -42,7 +42,7 @@ class KeyRange(t.NamedTuple):
             if end and end <= first:
                 raise InvalidInput(
                     f"The range {text} ends before it begins.",
-                    remedy="Put the smaller key first. For a single key, write only that.",
+                    remedy="Put the smaller key first. For a single key, write only that key.",
                 )
             return cls(first or _OPEN, b"" if end == first + _OPEN else end or _OPEN)
         if not text:
@@ -96,7 +96,7 @@ def from_base64(value: t.Any) -> bytes:
     :raises InvalidInput: the value is not valid Base64.
     """
     if value is None or isinstance(value, (dict, list)):
-        raise InvalidInput("With base64, the value must be text.", remedy="Remove base64 to store it as JSON.")
+        raise InvalidInput("With base64, the value must be a string.", remedy="Remove base64 to store it as JSON.")
     try:
         return base64.b64decode(str(value), validate=True)
     except (binascii.Error, ValueError) as error:

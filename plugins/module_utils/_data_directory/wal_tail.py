@@ -122,7 +122,7 @@ def beginning(log: str, index: int) -> tuple[Position, bytes]:
     with open_file(os.path.join(log, names[-1])) as stream:
         first = _frames(stream.read(_HEAD))[:2]
     if [frame.kind for frame in first] != [CHECKSUM, METADATA]:
-        raise Gap(f"{names[-1]} is not a log")
+        raise Gap(f"{names[-1]} is not a WAL file")
     return Position(names[-1], 0, 0, first[0].checksum), first[1].data
 
 
@@ -158,7 +158,7 @@ def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
     frames = _whole(block, position.checksum)
     if frames:
         if not position.end and (frames[0].kind, frames[0].checksum) != (CHECKSUM, position.checksum):
-            raise Gap(f"{position.segment} does not continue the log")
+            raise Gap(f"{position.segment} does not continue the WAL")
         return _growth(block, frames, position, reached, raft)
     if not following:
         return Growth(b"", position)
@@ -268,7 +268,7 @@ def _growth(block: bytes, frames: t.Sequence[_Frame], position: Position, reache
         if frame.kind == SNAPSHOT:
             index = number(fields(frame.data).get(1))
             if index > last:
-                raise Gap(f"the member got a snapshot with the index {index} from its leader")
+                raise Gap(f"the member received a snapshot with the index {index} from its leader")
             parts += [block[begin : frame.start], bridge(before, frame.checksum)]
             begin = frame.end
         elif frame.kind == ENTRY:

@@ -61,14 +61,21 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
     """Parse the command line of ``etcd-away``, and exit if it is not valid."""
     parser = argparse.ArgumentParser(
         prog=os.path.basename(launcher.LINK),
-        description="Stop the etcd members of this machine before it reboots, if their clusters can spare them.",
-        epilog=f"Exit status: 0 if they have stopped, {_EXIT_LATER} if a cluster cannot spare one now, and 1 if "
-        "something else failed. Unless it is 0, all members run.",
+        description="Stop the etcd members of this machine before it reboots, if their clusters keep their quorum "
+        "without them.",
+        epilog=f"Exit status: 0 if the members have stopped, {_EXIT_LATER} if a cluster needs its member now, and 1 if "
+        "something else failed. Unless the status is 0, all members keep running or are started again.",
     )
-    parser.add_argument("--wait", type=float, default=60, metavar="SECONDS", help="for the clusters; default: 60")
+    parser.add_argument(
+        "--wait",
+        type=float,
+        default=60,
+        metavar="SECONDS",
+        help="how long to wait until a member can stop; default: 60",
+    )
     then = parser.add_mutually_exclusive_group()
-    then.add_argument("--reboot", action="store_true", help="reboot then; if that fails, start them again")
-    then.add_argument("--back", action="store_true", help="start them again, if the machine does not reboot")
+    then.add_argument("--reboot", action="store_true", help="reboot afterwards; if that fails, start the members again")
+    then.add_argument("--back", action="store_true", help="start the members again instead of rebooting")
     parser.add_argument("--called-as", default="", help=argparse.SUPPRESS)
     parser.add_argument("--module", help=argparse.SUPPRESS)
     options = parser.parse_args(arguments)
@@ -129,7 +136,7 @@ def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
         status = _EXIT_INTERRUPTED
     if not status:
         return 0
-    sys.stderr.write("The machine does not reboot, and its members start again.\n")
+    sys.stderr.write("The reboot failed, so the members are started again.\n")
     _start_again(stopped, wait_seconds)
     return _EXIT_INTERRUPTED if status == _EXIT_INTERRUPTED else 1
 

@@ -188,7 +188,7 @@ class Programs:
         except OSError as error:
             raise SnapshotError(f"{self.path(name)} cannot be run: {error.strerror}.") from None
         except subprocess.TimeoutExpired:
-            raise SnapshotError(f"{name} {subcommand} did nothing for {PATIENCE:.0f} s, and was ended.") from None
+            raise SnapshotError(f"{name} {subcommand} made no progress for {PATIENCE:.0f} s, and was killed.") from None
 
 
 def require_trusted_binary(path: str) -> None:
@@ -335,7 +335,10 @@ def _engine(name: str, *words: str) -> tuple[int, str]:
     try:
         done = run([name, *words], _ENGINE_PATIENCE)
     except subprocess.TimeoutExpired:
-        text = f"{name} {words[0]} did nothing for {_ENGINE_PATIENCE:.0f} s, and was ended. Check {name} on this host."
+        text = (
+            f"{name} {words[0]} made no progress for {_ENGINE_PATIENCE:.0f} s, and was killed. "
+            f"Check {name} on this host."
+        )
         raise SnapshotError(text) from None
     return done.returncode, done.stdout.strip()
 

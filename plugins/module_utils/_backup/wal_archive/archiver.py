@@ -105,7 +105,7 @@ class Config(t.NamedTuple):
         data = self.values.get("data_dir") or settings.get("ETCD_DATA_DIR", "")
         log = self.values.get("wal_dir") or settings.get("ETCD_WAL_DIR") or os.path.join(data, "member", "wal")
         if not os.path.isdir(log):
-            raise SnapshotError(f"There is no log in {log} yet.")
+            raise SnapshotError(f"There is no WAL in {log} yet.")
         return log, os.path.join(data, "member", "snap")
 
 
@@ -199,7 +199,7 @@ class Archive:
             now = self._clock()
             growth = grown(self._log, self._position, self._last, self._raft)
             if not is_valid(self._log, self._position):  # the first file has the same name in every WAL
-                raise Gap("the member has other data now")
+                raise Gap("the member's data was replaced")
             if not growth.records:
                 if not self._is_timed and self._first:
                     self._timed_from = now
@@ -329,7 +329,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
         own = current.read_during(write) if is_due or current.size >= _LARGE or not running else []
         if is_due and running:
             if not own or not can_begin(own[-1].pieces):
-                raise Gap("pieces of it are missing")
+                raise Gap("pieces of the archive are missing")
             every = period(config, own[-1])
             due = next_period(now, every, config.values["offset"])
             if (helper is None or helper.poll() is not None) and _needs_keeping(config, own[-1], now, every):
@@ -385,7 +385,7 @@ def next_period(now: float, every: float, offset: float) -> float:
 def _verify_space(directory: str) -> None:
     """Create the backup directory if needed, and raise ``SnapshotError`` if too little space is left for etcd."""
     make_directory(directory)
-    verify_free(directory, _RESERVE, "etcd beside the archived log", SnapshotError, SHORTEN)
+    verify_free(directory, _RESERVE, "etcd on the disk of the WAL archive", SnapshotError, SHORTEN)
 
 
 def _sweep(directory: str, member_id: str) -> None:
@@ -533,7 +533,11 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
             if isinstance(error, SnapshotError) and error.remedy == SHORTEN and began - cleaned > _TURN:
                 cleaned = began  # otherwise only `keep` removes pieces, and it only runs after a piece was written
                 remove_outdated(config, time.time())
-            text = f"The log is archived anew, since {error}." if isinstance(error, Gap) else str(error)
+            text = (
+                f"The WAL archive has a gap and starts again, because {error}."
+                if isinstance(error, Gap)
+                else str(error)
+            )
             has_worked = time.monotonic() - began > _RETRY
             if text != told or has_worked:
                 told = text

@@ -88,7 +88,7 @@ class OwnBackups(Restic):
         exists = self._identity.ids and self._identity != Identity(self._identity.ids)
         if own and exists and replaced(own[0], others):
             raise SnapshotError(
-                "This cluster is new, and has probably taken the place of another one. The repository has backups of "
+                "This cluster is new, and has probably replaced another cluster. The repository has backups of "
                 f"{clusters_text([*own, *others], time.time())}.",
                 remedy=self.remedy,
             )
@@ -114,7 +114,7 @@ class OwnBackups(Restic):
     @property
     def remedy(self) -> str:
         """The remedy that tells the user how to choose one of several clusters."""
-        return f"Add the ID of one: {self._option}"
+        return f"Choose a cluster by its ID: {self._option}"
 
     def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
         """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others."""
@@ -137,7 +137,7 @@ class OwnBackups(Restic):
         owner = owner_among(self._identity, [identity for identity, _snapshot in taken])
         if taken and owner is None:
             found = clusters_text(self._candidates(newest_first), time.time())
-            text = f"It is not certain which backups are of this cluster. There are those of {found}."
+            text = f"It is not certain which backups belong to this cluster. The repository has backups of {found}."
             raise SnapshotError(text, remedy=self.remedy)
         yield from (snapshot for identity, snapshot in taken if owner is not None and is_of(identity, owner))
 
@@ -228,7 +228,7 @@ class OwnBackups(Restic):
             found = self._candidates(self._latest_first())
             others = [other for other in found if before is None or other.first <= before]
             text = f"The restic repository has no snapshot of the cluster {self._cluster}{when}."
-            text += f" It has those of {clusters_text(others, time.time())}." if others else ""
+            text += f" It has snapshots of {clusters_text(others, time.time())}." if others else ""
             raise SnapshotError(text, remedy=self.remedy if others else "")
         if before is None:
             same = (each.snapshot for each in listed if each.snapshot.ids[:1] == newest.snapshot.ids[:1])

@@ -292,7 +292,7 @@ def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -
 def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     """Return a sentence that tells the user which time spans can be restored."""
     kept = ", ".join(f"from {moment_text(since)} to {moment_text(until)}" for since, until in joined(spans))
-    return f"Any moment can be restored {kept}." if kept else "There is no archived log."
+    return f"Any point in time can be restored {kept}." if kept else "There is no usable WAL archive."
 
 
 def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
@@ -419,7 +419,7 @@ def _opened(path: str) -> t.Iterator[t.IO[bytes]]:
         with gzip.open(path) as stream:
             yield t.cast("t.IO[bytes]", stream)
     except (OSError, EOFError, ValueError, KeyError, TypeError, zlib.error) as error:
-        raise SnapshotError(f"{path} is damaged: {error}. Moments after it need a newer snapshot.") from error
+        raise SnapshotError(f"{path} is damaged: {error}. Later points in time need a newer snapshot.") from error
 
 
 def _content_of(line: bytes) -> Content:
@@ -464,8 +464,8 @@ def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
     if before.until < moment < after.timed_from:
         stopped, started = moment_text(before.until), moment_text(math.ceil(after.timed_from))
         raise SnapshotError(
-            f"Nothing read the log from {stopped} to {started}, so what was written between them has no time. Restore "
-            "one of these two moments."
+            f"The WAL was not being archived from {stopped} to {started}, so the writes in that period have no "
+            "timestamps. Restore to the start or the end of that period."
         )
 
 

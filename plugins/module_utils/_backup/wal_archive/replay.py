@@ -175,7 +175,7 @@ def _verify_space(directory: str, needed: int = 0) -> None:
 
     :raises SnapshotError: there is not enough space.
     """
-    verify_free(directory, needed + _RESERVE, "the log beside the member", SnapshotError)
+    verify_free(directory, needed + _RESERVE, "replaying the WAL", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:

@@ -65,7 +65,7 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
 
 def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
     repository: t.Any = Repository()
-    with pytest.raises(SnapshotError, match=r"has no log from which .* no space left on device"):
+    with pytest.raises(SnapshotError, match=r"has no WAL archive from which .* no space left on device"):
         stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
 
 
@@ -122,6 +122,6 @@ def test_where_programs_are_not_in_a_directory_of_their_version(
     """They are those of an image, or of a package."""
     monkeypatch.setenv("PATH", str(tmp_path))
     present = Programs(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
-    with pytest.raises(Refused, match=r"of etcd 3\.7\.3, which 3\.6\.16 cannot read") as caught:
+    with pytest.raises(Refused, match=r"from etcd 3\.7\.3, which etcd 3\.6\.16 cannot read") as caught:
         able_to_read(present, "3.7.3")
     assert caught.value.details["needs"]["release"] == former

@@ -162,7 +162,7 @@ def test_remedies(install: t.Callable[[], None]) -> None:
     )
     tried(
         "module_utils/_client/grpc.py",
-        "Set ca_path to the certificate authority instead, or transport to gateway.",
+        "Set ca_path to the CA certificate instead, or set transport to gateway.",
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="grpc"),
         lambda: connect("https://h:2379", Connection(ca_path=ssl.get_default_verify_paths().cafile), transport="grpc"),
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="gateway"),

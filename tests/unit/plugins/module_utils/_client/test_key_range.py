@@ -31,7 +31,7 @@ def test_what_people_write(text: str, expected: tuple[bytes, bytes]) -> None:
 def test_a_range_without_keys() -> None:
     tried(
         "module_utils/_client/key_range.py",
-        "Put the smaller key first. For a single key, write only that.",
+        "Put the smaller key first. For a single key, write only that key.",
         lambda: KeyRange.parse("[/c, /a)"),
         lambda: KeyRange.parse("[/a, /c)"),
         lambda: KeyRange.parse("/a"),

@@ -56,7 +56,7 @@ def test_a_container_engine_that_hangs_ends_no_later_backups(instance: Path, mon
     (instance / "podman").write_text("#!/bin/sh\nexec sleep 30\n")
     monkeypatch.setattr(binaries, "_ENGINE_PATIENCE", 0.5)
     began = time.monotonic()
-    with pytest.raises(SnapshotError, match=r"podman image did nothing for .* Check podman on this host"):
+    with pytest.raises(SnapshotError, match=r"podman image made no progress for .* Check podman on this host"):
         programs_of(str(instance))
     assert time.monotonic() < began + 25
 

@@ -300,7 +300,7 @@ def config(member: Member, directory: Path) -> Config:
 def test_space_is_left_for_etcd(member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     usage = collections.namedtuple("usage", "total used free")  # noqa: PYI024 - as in shutil
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage(1 << 30, 1 << 30, 100 << 20))
-    with pytest.raises(SnapshotError, match="has 100 MiB free, and etcd beside the archived log needs 256 MiB"):
+    with pytest.raises(SnapshotError, match="has 100 MiB free, and etcd on the disk of the WAL archive needs 256 MiB"):
         archive(config(member, tmp_path), threading.Event())
     assert not member.chains()
     (metrics,) = tmp_path.glob("*.prom")
@@ -417,7 +417,7 @@ def test_a_restored_member_is_noticed_although_its_log_has_the_same_name(member:
     until = own.until
     member.last = 0
     member.grow(1)
-    with pytest.raises(Gap, match="other data"):
+    with pytest.raises(Gap, match="data was replaced"):
         own.read()
     assert own.until == until
 

@@ -198,7 +198,7 @@ def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> No
         write_piece(directory, Piece("", number, until, 10 * number + 10), content, b"x")
     (found,) = chains(str(tmp_path), CLUSTER)
     assert [reached_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
-    with pytest.raises(SnapshotError, match=r"Nothing read the log from 1970-01-01 00:01:00 UTC to .* 01:00:00 UTC"):
+    with pytest.raises(SnapshotError, match=r"not being archived from 1970-01-01 00:01:00 UTC to .* 01:00:00 UTC"):
         reached_at(found.pieces, 1800.0)
 
 

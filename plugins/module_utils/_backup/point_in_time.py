@@ -23,8 +23,8 @@ from .._core.duration import moment_text
 from .._core.errors import Refused
 from .._core.image_name import ImageName
 from .._core.version import Version
-from .restore import pack
-from .snapshot.binaries import Programs, copied_programs
+from .restore import pack_snapshot
+from .snapshot.binaries import Programs, copy_image_binaries
 from .snapshot.files import Snapshot, SnapshotError, is_whole
 from .snapshot.order import read_state
 from .snapshot.server import Hash
@@ -34,20 +34,20 @@ from .wal_archive.own_backups import Listed, OwnBackups
 from .wal_archive.pieces import (
     Chain,
     Piece,
-    needed_after,
-    raft_before,
+    find_raft_snapshot_piece,
+    pieces_to_replay,
     raft_index,
     reached_at,
     restorable,
     restorable_text,
 )
-from .wal_archive.replay import replayed
+from .wal_archive.replay import replay_archive
 from .wal_archive.stored import kept_of
-from .wal_archive.timeline import is_of_other_timeline
+from .wal_archive.timeline import contradicts_snapshot
 
-_RELEASES = "/opt/etcd"  # where the role installs the releases that belong to no instance
+_RELEASES_DIRECTORY = "/opt/etcd"  # where the role installs the releases that belong to no instance
 _ENDS_EARLIER = "it ends before the snapshot"
-_OTHER_BASES = 3  # how many other snapshots are fetched if the newest snapshot does not fit a WAL archive
+_MAX_OTHER_BASES = 3  # how many other snapshots are fetched if the newest snapshot does not fit a WAL archive
 
 
 @dataclasses.dataclass(frozen=True)
@@ -94,7 +94,7 @@ def _write_snapshot(
     """Replay the WAL, write the result to ``file``, and return its description. See ``snapshot_of_moment``."""
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
-        content = replayed(
+        content = replay_archive(
             able_to_read(programs, replay.base.version),
             replay.base.path,
             replay.raft,
@@ -102,8 +102,8 @@ def _write_snapshot(
             replay.index,
             data_dir,
         )
-        pack(data_dir, file)
-    problem = _compared(content, members)
+        pack_snapshot(data_dir, file)
+    problem = _compare_with_members(content, members)
     return dataclasses.replace(
         replay.base,
         path=file,
@@ -130,13 +130,13 @@ def able_to_read(programs: Programs, version: str) -> Programs:
     own, needed = Version.parse_or_none(programs.version), Version.parse_or_none(version)
     if own is None or needed is None or "/" in version or own[:2] >= needed[:2]:
         return programs
-    release = _beside(programs, version)
+    release = _release_location(programs, version)
     if release.startswith("/") and os.path.isfile(os.path.join(release, "etcd")):
         return Programs(release, owner=programs.owner)
     if not release.startswith("/"):
         with contextlib.suppress(SnapshotError):
             config_dir = os.path.dirname(os.path.dirname(programs.directory))
-            return Programs(copied_programs(release, config_dir), owner=programs.owner)
+            return Programs(copy_image_binaries(release, config_dir), owner=programs.owner)
     raise Refused(
         f"The backup is from etcd {version}, which etcd {own} cannot read, and this host has no {release}.",
         remedy="Install it.",
@@ -144,14 +144,14 @@ def able_to_read(programs: Programs, version: str) -> Programs:
     )
 
 
-def _beside(programs: Programs, version: str) -> str:
+def _release_location(programs: Programs, version: str) -> str:
     """Return where to expect another etcd version: an image of the same repository, or a sibling release directory."""
     image = ImageName.parse(programs.image) if programs.image else None
     if image is not None and image.version:
         return f"{image.repository}:{image.tag.replace(image.version, version)}"
     directory = os.path.realpath(programs.directory)
     is_release = Version.parse_or_none(os.path.basename(directory)) is not None
-    return os.path.join(os.path.dirname(directory) if is_release else _RELEASES, version)
+    return os.path.join(os.path.dirname(directory) if is_release else _RELEASES_DIRECTORY, version)
 
 
 def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
@@ -160,7 +160,7 @@ def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collectio
     :raises SnapshotError: the point in time cannot be restored.
     """
     all_chains, taken = kept_of(backups, cluster, ids)
-    replay = choose_whole(all_chains, taken, moment)
+    replay = choose_intact_replay(all_chains, taken, moment)
     if replay is None:
         when = "any point in time" if moment is None else moment_text(moment)
         kept = restorable_text(restorable(all_chains, taken))
@@ -218,20 +218,21 @@ def _stored_replay(
 
     :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
     """
-    replay = choose_whole(chains, [snapshot], moment)
+    replay = choose_intact_replay(chains, [snapshot], moment)
     state = read_state(snapshot)
-    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _has_moment(chain, moment)]
+    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _covers_time(chain, moment)]
     # A point in time can be in a timeline that has not reached the snapshot's index. The latest state cannot.
-    is_foreign = any(is_of_other_timeline(chain, state, snapshot.time) for chain in present)
+    is_foreign = any(contradicts_snapshot(chain, state, snapshot.time) for chain in present)
     if replay is not None or not present or (moment is None and not is_foreign):
         return replay
 
     def may_fit(listed: Listed) -> bool:
+        """Return whether a snapshot with a different state may be the base of a chain that covers the time."""
         return listed.state != state and any(_may_begin_with(chain, listed) for chain in present)
 
-    for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _OTHER_BASES):
+    for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _MAX_OTHER_BASES):
         target = tempfile.mkdtemp(prefix="snapshot-", dir=directory)
-        replay = choose_whole(present, [repository.fetch_snapshot(listed, target)], moment)
+        replay = choose_intact_replay(present, [repository.fetch_snapshot(listed, target)], moment)
         if replay is not None:
             return replay
         shutil.rmtree(target)
@@ -242,16 +243,16 @@ def _may_begin_with(chain: Chain, listed: Listed) -> bool:
     """Return whether a snapshot is worth fetching as the base of a chain."""
     if listed.state.last > chain.pieces[-1].last:
         return False
-    is_reached = not listed.state.last or bool(needed_after(chain.pieces, listed.state.last))
-    return is_reached and not is_of_other_timeline(chain, listed.state, listed.snapshot.time)
+    is_reached = not listed.state.last or bool(pieces_to_replay(chain.pieces, listed.state.last))
+    return is_reached and not contradicts_snapshot(chain, listed.state, listed.snapshot.time)
 
 
-def _has_moment(chain: Chain, moment: float | None) -> bool:
+def _covers_time(chain: Chain, moment: float | None) -> bool:
     """Return whether a chain covers the time ``moment``. Every chain covers ``None``, the latest state."""
     return moment is None or chain.pieces[0].until <= moment < chain.pieces[-1].until + 1
 
 
-def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
+def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
     """Compare a hash with the running members.
 
     Return why it could not be verified, or an empty string if it matches.
@@ -267,16 +268,18 @@ def _compared(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
     return compare_with(seen, content)
 
 
-def choose_whole(all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], moment: float | None) -> Replay | None:
-    """Call ``choose`` until it returns ``None`` or a replay whose base snapshot is not damaged."""
+def choose_intact_replay(
+    all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], moment: float | None
+) -> Replay | None:
+    """Call ``choose_replay`` until it returns ``None`` or a replay whose base snapshot is not damaged."""
     while True:
-        replay = choose(all_chains, taken, moment)
+        replay = choose_replay(all_chains, taken, moment)
         if replay is None or not replay.base.path or is_whole(replay.base.path):
             return replay
         taken = [snapshot for snapshot in taken if snapshot != replay.base]
 
 
-def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
+def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
     """Plan a replay to the time ``moment`` on the newest snapshot that fits. Return ``None`` if no snapshot fits.
 
     Chains and snapshots must be ordered as in ``Kept``. If ``moment`` is ``None``, the latest state is chosen by that
@@ -287,7 +290,7 @@ def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: f
     # The WAL from before a restore never has the cluster's latest state, even if no other WAL can be read.
     present = newest_first[0].cluster_id if newest_first and moment is None else ""
     for chain in reversed(all_chains):
-        if present not in ("", chain.cluster_id) or not _has_moment(chain, moment):
+        if present not in ("", chain.cluster_id) or not _covers_time(chain, moment):
             continue
         index = chain.pieces[-1].last if moment is None else reached_at(chain.pieces, moment)
         until = chain.pieces[-1].until if moment is None else moment
@@ -296,10 +299,12 @@ def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: f
             if base.cluster_id != chain.cluster_id or (moment is not None and base.time > moment):
                 continue
             base_index = raft_index(base.path) if base.path else 0
-            raft = raft_before(chain.pieces, base_index)
+            raft = find_raft_snapshot_piece(chain.pieces, base_index)
             last = max(index, base_index)
-            pieces = _up_to(needed_after(chain.pieces, base_index), math.inf if moment is None else moment, last)
-            if raft is None or not pieces or (base.path and is_of_other_timeline(chain, read_state(base), base.time)):
+            pieces = _pieces_up_to(
+                pieces_to_replay(chain.pieces, base_index), math.inf if moment is None else moment, last
+            )
+            if raft is None or not pieces or (base.path and contradicts_snapshot(chain, read_state(base), base.time)):
                 continue
             oldest = Replay(base, raft, pieces, last, until)
             if base_index <= index:
@@ -308,7 +313,7 @@ def choose(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: f
     return oldest
 
 
-def _up_to(pieces: t.Sequence[Piece], moment: float, index: int) -> tuple[Piece, ...]:
+def _pieces_up_to(pieces: t.Sequence[Piece], moment: float, index: int) -> tuple[Piece, ...]:
     """Return the leading pieces that reach both the time ``moment`` and the raft index ``index``.
 
     If the pieces end before that time, return all of them. The result is empty if the index is not archived yet.

@@ -16,9 +16,9 @@ import typing as t
 from .._core.settings.envfile import parse
 from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
-from .snapshot.binaries import Programs, scheduled_programs
+from .snapshot.binaries import Programs, scheduled_binaries
 from .snapshot.files import SnapshotError
-from .snapshot.repository import foresee
+from .snapshot.repository import check_new_variables
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
@@ -34,7 +34,7 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
     require_responsive([config.get("directory")])
     programs = Programs("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
-        present = scheduled_programs(schedule.config_path, config)
+        present = scheduled_binaries(schedule.config_path, config)
         login = {name: value for name, value in secrets.items() if name.startswith("ETCDCTL_")}
         programs = Programs(present.directory, {**present.connection, **login})
-    return foresee(config, secrets, programs, check_mode=check_mode)
+    return check_new_variables(config, secrets, programs, check_mode=check_mode)

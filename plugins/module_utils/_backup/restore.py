@@ -36,23 +36,23 @@ from .._machine.owner_files import (
 from .._machine.pinned_paths import descriptor_path
 from .._machine.service_user import Owner, make_directory
 from .._machine.waiting import Waiting
-from .schedule import config_in
-from .snapshot.binaries import Programs, copied_programs
+from .schedule import read_backup_config
+from .snapshot.binaries import Programs, copy_image_binaries
 from .snapshot.directory import is_safe
 from .snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
 from .snapshot.server import Hash
 from .snapshot.unprivileged import Ids, scratch_directory
-from .snapshot.verification import STALL, hash_of
+from .snapshot.verification import MAX_STALL_SECONDS, hash_of
 from .wal_archive.pieces import stamp_of
 from .wal_archive.replay import applied
 
 KEY = b"/quorum.etcd/restored"
-_LOGS = 160 << 20  # what etcd preallocates for the WAL of a new member
-_BLOCK = 1 << 20
-_COMPARED = 256 << 20  # the hashes of larger databases are not compared after a restore
-_SETTLE = 0.3  # a database that was not modified for this long counts as idle
+_NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
+_BLOCK_BYTES = 1 << 20
+_MAX_COMPARED_BYTES = 256 << 20  # the hashes of larger databases are not compared after a restore
+_IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
 _LIMIT = 300.0
-_PAUSE = 0.05
+_RETRY_SECONDS = 0.05
 
 
 @dataclasses.dataclass(frozen=True)
@@ -94,7 +94,7 @@ def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: I
     if release.startswith("/"):
         return Programs(release, owner=owner)
     ids = (Engine(name, run).image_id(release) for name in ENGINES)
-    return Programs(copied_programs(next(filter(None, ids), release), config_dir), image=release, owner=owner)
+    return Programs(copy_image_binaries(next(filter(None, ids), release), config_dir), image=release, owner=owner)
 
 
 def prepare(
@@ -145,7 +145,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """
     directory = os.path.dirname(datadir.beside(data_dir))
     os.makedirs(directory, exist_ok=True)
-    verify_free(directory, copies * (size + _LOGS), "restoring next to the current data")
+    verify_free(directory, copies * (size + _NEW_WAL_BYTES), "restoring next to the current data")
 
 
 def verify_quota(space: Space) -> None:
@@ -194,13 +194,13 @@ def discard(data_dir: str, wal_dir: str) -> None:
             remove_whole(os.path.join(descriptor_path(directory), name))
 
 
-def _waiting(config_dir: str, data_dir: str) -> tuple[str, str]:
+def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str]:
     """Return the cluster name of the scheduled backups, and the directory for the pending snapshot of restored data.
 
     Both strings are empty if there is no schedule, or if another user can change the backup directory. The restore then
     continues without that snapshot.
     """
-    config = config_in(config_dir)
+    config = read_backup_config(config_dir)
     if not config or not is_safe(config["directory"]):
         return "", ""
     return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
@@ -212,14 +212,14 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     ``place_beginning`` publishes the snapshot once the data is in place. No snapshot is created if backups are not
     scheduled. If there is not enough space, the member takes its own base snapshot later.
     """
-    cluster, waiting = _waiting(config_dir, data_dir)
+    cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
     prepared = datadir.beside(data_dir)
     database = os.path.join(prepared, "member", "snap", "db")
     if not waiting:
         return
     shutil.rmtree(waiting, ignore_errors=True)
     os.makedirs(waiting, mode=0o700)
-    if shutil.disk_usage(waiting).free < os.path.getsize(database) + _LOGS:
+    if shutil.disk_usage(waiting).free < os.path.getsize(database) + _NEW_WAL_BYTES:
         return
     now = time.time()
     path = os.path.join(waiting, f"{plain_name(cluster)}-{stamp_of(now)}-{plain_name(member.name)}.db")
@@ -227,7 +227,7 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     os.makedirs(copy)
     with open_file(database) as source:
         copy_stream(source, os.path.join(copy, "db"))
-    pack(waiting, path)
+    pack_snapshot(waiting, path)
     with contextlib.closing(Database(path)) as content:
         revision = content.applied()[1]
     _member_id, cluster_id = wal.identity(
@@ -252,7 +252,7 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
 
 def place_beginning(config_dir: str, data_dir: str) -> None:
     """Move the pending snapshot from ``keep_beginning`` into the backup directory, its description file first."""
-    waiting = _waiting(config_dir, data_dir)[1]
+    waiting = _pending_snapshot_location(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
     shutil.rmtree(waiting, ignore_errors=True)
@@ -292,10 +292,10 @@ def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str)
         index = wal.complete(os.path.join(copy, "member", "wal"))
         with applied(programs, copy, index, alone=True):
             pass
-        pack(copy, file)
+        pack_snapshot(copy, file)
 
 
-def pack(data_dir: str, file: str) -> None:
+def pack_snapshot(data_dir: str, file: str) -> None:
     """Turn the database of a stopped server into the snapshot ``file`` by appending its SHA-256 checksum.
 
     The database is moved, not copied, because there may be no space for two copies.
@@ -303,7 +303,7 @@ def pack(data_dir: str, file: str) -> None:
     digest = hashlib.sha256()
     database = os.path.join(data_dir, "member", "snap", "db")
     with open(database, "r+b") as stream:
-        for block in iter(lambda: stream.read(_BLOCK), b""):
+        for block in iter(lambda: stream.read(_BLOCK_BYTES), b""):
             digest.update(block)
         stream.write(digest.digest())
     os.chmod(database, 0o600)
@@ -322,7 +322,7 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
     try:
         while True:
             before = os.stat(database)
-            if time.time() - before.st_mtime > _SETTLE:
+            if time.time() - before.st_mtime > _IDLE_SECONDS:
                 shutil.rmtree(copy, ignore_errors=True)
                 copy_files(log_dir, os.path.join(copy, "member", "wal"))
                 copy_files(os.path.dirname(database), os.path.join(copy, "member", "snap"))
@@ -331,7 +331,7 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
                     return
             if waiting.is_over(time.monotonic()):
                 raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
-            time.sleep(_SETTLE)
+            time.sleep(_IDLE_SECONDS)
     except (OSError, shutil.Error) as error:
         raise DataError(f"The data in {data_dir} cannot be copied: {error}.") from error
 
@@ -357,8 +357,8 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
     if first.get(KEY) is None:
         raise Unavailable("The restored cluster does not return what was written.", endpoint=first.endpoint)
     first.delete(KEY)
-    large = first.status().db_size > _COMPARED
-    hashes = {} if large else _hashes(clients, revision, clock, limit)
+    large = first.status().db_size > _MAX_COMPARED_BYTES
+    hashes = {} if large else _collect_hashes(clients, revision, clock, limit)
     if len(set(hashes.values())) > 1:
         raise DataError(f"The restored members have different data: {hashes}.", remedy="Restore again.")
     if len(hashes) < len(clients):
@@ -366,7 +366,9 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
     return [*done, f"write and read a key; {len(hashes)} members have the same data"]
 
 
-def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, limit: float) -> dict[str, tuple[int, int]]:
+def _collect_hashes(
+    clients: t.Sequence[Client], revision: int, clock: Clock, limit: float
+) -> dict[str, tuple[int, int]]:
     """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time.
 
     A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member is
@@ -382,8 +384,8 @@ def _hashes(clients: t.Sequence[Client], revision: int, clock: Clock, limit: flo
             try:
                 hashes[client.endpoint] = client.hash_kv(revision, timeout=waiting.seconds_left(began) + 1)
             except ClientError:
-                clock.sleep(_PAUSE)
-        if clock.monotonic() - began > STALL:
+                clock.sleep(_RETRY_SECONDS)
+        if clock.monotonic() - began > MAX_STALL_SECONDS:
             return hashes
     return hashes
 
@@ -402,7 +404,7 @@ def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
         is_root = os.geteuid() == 0
         mode = 0o600 if is_root else 0o644
         with open_file(path) as source, open_directory(directory) as folder, create_entry(folder, name, mode) as target:
-            shutil.copyfileobj(source, target, _BLOCK)
+            shutil.copyfileobj(source, target, _BLOCK_BYTES)
             if is_root:
                 os.fchown(target.fileno(), owner.st_uid, owner.st_gid)
         names.append(name)

@@ -36,31 +36,31 @@ from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_m
 
 CONFIG = "backup.json"
 # The Python files that earlier releases installed instead of the host tool.
-_FORMER = (
+_LEGACY_SCRIPTS = (
     *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
     *("backup_repository", "backup_metrics", "log_record", "log_times", "log_errors", "log_database", "log_pieces"),
     *("log_growth", "log_archive"),
 )
 _SECRET = "environment"
-_NOTED = ("directory", "cluster", "config_dir", "metrics", "service")
-_SHOWN = ("timer", "config")
+_REPORTING_SETTINGS = ("directory", "cluster", "config_dir", "metrics", "service")
+_DIFF_FILES = ("timer", "config")
 _MANAGED = "# Managed by quorum.etcd"  # the first line of units
 
 
 def shown(files: t.Mapping[str, str]) -> str:
     """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out."""
-    return "".join(files.get(name, "") for name in _SHOWN)
+    return "".join(files.get(name, "") for name in _DIFF_FILES)
 
 
-def _noted_in(config: str) -> dict[str, str]:
+def _reporting_settings(config: str) -> dict[str, str]:
     """Extract the settings that determine the repository note and the metrics files from the text of ``backup.json``.
 
     Missing settings are empty strings, as are all settings if the text is not valid JSON.
     """
     with contextlib.suppress(ValueError):
         values = json.loads(config)
-        return {name: values.get(name, "") for name in _NOTED}
-    return dict.fromkeys(_NOTED, "")
+        return {name: values.get(name, "") for name in _REPORTING_SETTINGS}
+    return dict.fromkeys(_REPORTING_SETTINGS, "")
 
 
 def report(snapshot: Snapshot, config_dir: str) -> None:
@@ -68,7 +68,7 @@ def report(snapshot: Snapshot, config_dir: str) -> None:
 
     :raises OSError: the metrics cannot be written.
     """
-    config = config_in(config_dir)
+    config = read_backup_config(config_dir)
     if config.get("cluster") == snapshot.cluster:
         write_metrics(config, snapshot, strict=True)
 
@@ -78,7 +78,7 @@ def report_certificates(config_dir: str) -> None:
 
     :raises OSError: the metrics cannot be written.
     """
-    config = config_in(config_dir)
+    config = read_backup_config(config_dir)
     if config:
         write_certificate_metrics(config, config_dir)
 
@@ -88,7 +88,7 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
 
     :raises Refused: another user can change the directory.
     """
-    directory = _noted_in(files.get("config", ""))["directory"]
+    directory = _reporting_settings(files.get("config", ""))["directory"]
     require_responsive([directory])
     if not directory or not verify_directory(directory, service_user):
         return []
@@ -97,12 +97,12 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
     return [f"make {directory} writable by root only"]
 
 
-def _is_own(unit_path: str) -> bool:
+def _is_managed_unit(unit_path: str) -> bool:
     """Return whether this collection, in any release, wrote the unit file."""
     return read_text(unit_path).startswith(_MANAGED)
 
 
-def config_in(config_dir: str) -> dict[str, t.Any]:
+def read_backup_config(config_dir: str) -> dict[str, t.Any]:
     """Read an instance's ``backup.json``. Return an empty dictionary if the instance has no backup schedule."""
     return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, CONFIG)) or "{}"))
 
@@ -125,7 +125,7 @@ class Schedule:
         self._tool = tool or HostTool()
         self._tool_link = os.path.join(config_dir, "backup.pyz")
         self._started_checksum = os.path.join(config_dir, "backup.sum")
-        self._former = [os.path.join(config_dir, f"{name}.py") for name in _FORMER]
+        self._former = [os.path.join(config_dir, f"{name}.py") for name in _LEGACY_SCRIPTS]
         self._paths = {
             "config": self.config_path,
             "environment": os.path.join(config_dir, "backup.env"),
@@ -138,22 +138,22 @@ class Schedule:
     @property
     def exists(self) -> bool:
         """Whether this collection has installed the timer. Another tool may have a timer with the same name."""
-        return _is_own(self._paths["timer"]) and os.path.exists(self._paths["config"])
+        return _is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
     def text(self) -> str:
         """Return the installed timer unit and configuration for a diff, see ``shown``."""
-        return shown({name: read_text(self._paths[name]) for name in _SHOWN})
+        return shown({name: read_text(self._paths[name]) for name in _DIFF_FILES})
 
     def foreign_units(self) -> list[str]:
         """Return the paths of unit files that have the schedule's names, but that another tool has written."""
-        return [path for path in self._unit_paths if read_text(path) and not _is_own(path)]
+        return [path for path in self._unit_paths if read_text(path) and not _is_managed_unit(path)]
 
     def digest(self) -> str:
         """Return a SHA-256 digest of the installed units and configuration, for comparison with the desired state.
 
         The result is empty if the units are not running properly, or if they run another version of the host tool.
         """
-        if not self._runs or self._is_outdated():
+        if not self._is_running or self._is_outdated():
             return ""
         files = {name: read_text(path) for name, path in self._paths.items() if os.path.exists(path)}
         return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
@@ -188,7 +188,7 @@ class Schedule:
         os.replace(temporary, self._tool_link)
 
     @property
-    def _runs(self) -> bool:
+    def _is_running(self) -> bool:
         """Whether the timer and the WAL service, if any, are enabled and active, and have a stable interpreter."""
         logs = os.path.exists(self._paths["log_service"])
         enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
@@ -230,7 +230,7 @@ class Schedule:
         changed = [name for name, text in files.items() if read_text(self._paths[name]) != text]
         unused = [path for name, path in self._paths.items() if name not in files and os.path.exists(path)]
         actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
-        if not changed and not unused and self._runs and not self._is_outdated():
+        if not changed and not unused and self._is_running and not self._is_outdated():
             return actions
         if not check_mode:
             self._install_tool(service_user)
@@ -243,7 +243,7 @@ class Schedule:
                 self._stop_log()
             for path in unused:
                 os.unlink(path)
-            if _noted_in(files.get("config", "")) != _noted_in(read_text(self._paths["config"])):
+            if _reporting_settings(files.get("config", "")) != _reporting_settings(read_text(self._paths["config"])):
                 self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
             for name in changed:
                 write_whole(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
@@ -261,7 +261,7 @@ class Schedule:
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
         """Stop the units, and remove their files and metrics. Return the actions. The backups are kept."""
-        units = [path for path in self._unit_paths if _is_own(path)]
+        units = [path for path in self._unit_paths if _is_managed_unit(path)]
         own = [self._python, self._tool_link, self._started_checksum, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
         if not any(map(os.path.lexists, files)):
@@ -299,7 +299,7 @@ class Schedule:
 
     def _remove_metrics(self, *subjects: str) -> None:
         """Remove the metrics files for these subjects. Stale metrics would make an alert fire forever."""
-        remove_metrics(_noted_in(read_text(self._paths["config"])), *subjects)
+        remove_metrics(_reporting_settings(read_text(self._paths["config"])), *subjects)
 
     def _systemctl(self, *words: str) -> None:
         """Run ``systemctl`` with these arguments.

@@ -48,7 +48,7 @@ class AutoTransport:
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except ClientError as error:
-            if self._settled or not (gateway_cannot(error) or is_disconnected_read(rpc, error.message)):
+            if self._settled or not (is_gateway_failure(error) or is_disconnected_read(rpc, error.message)):
                 raise
             self._settled = True
             try:
@@ -67,7 +67,7 @@ class AutoTransport:
         self._transport.close()
 
 
-def gateway_cannot(error: ClientError) -> bool:
+def is_gateway_failure(error: ClientError) -> bool:
     """Return whether an error means that the HTTP gateway is disabled or unusable, rather than that etcd failed."""
     reason = str(error.details.get("reason", ""))
     if isinstance(error, NotFound):

@@ -17,7 +17,7 @@ import typing as t
 from .._core.errors import InvalidInput, OtherCluster, Rejected
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
-from .gateway import GatewayTransport, json_object, not_etcd
+from .gateway import GatewayTransport, json_object, not_etcd_error
 from .key_range import KeyRange
 from .transport import Connection, Transport
 
@@ -38,10 +38,10 @@ _COMPACTED = "has been compacted"
 # key without its value in a response, and the limits for the whole result.
 _PAGE = 100
 _PAGE_BYTES = 8 << 20
-_KEY_BYTES = 800
-MOST_KEYS = 100_000
-MOST_BYTES = 256 << 20
-_ATTEMPTS = 3
+_KEY_OVERHEAD_BYTES = 800
+MAX_KEYS = 100_000
+MAX_VALUE_BYTES = 256 << 20
+_MAX_READ_ATTEMPTS = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -110,7 +110,7 @@ class Client:
     def _read(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
         """Make a read-only call, and return the response after checking that it comes from the expected cluster."""
         answer = self._transport.call(rpc, request, timeout=timeout)
-        self.verify_cluster(_hex(answer.get("header", {}).get("cluster_id")))
+        self.verify_cluster(_hex_id(answer.get("header", {}).get("cluster_id")))
         return answer
 
     def _change(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
@@ -129,7 +129,7 @@ class Client:
         status, text = self._transport.get("/version", timeout=timeout)
         answer = json_object(text) or {}
         if status != _OK or "etcdserver" not in answer:
-            raise not_etcd(self.endpoint, "/version")
+            raise not_etcd_error(self.endpoint, "/version")
         cluster = str(answer.get("etcdcluster", ""))
         return Versions(server=str(answer["etcdserver"]), cluster="" if cluster == "not_decided" else cluster)
 
@@ -146,7 +146,7 @@ class Client:
         status, text = self._transport.get(path, timeout=timeout)
         answer = json_object(text) or {}
         if "health" not in answer:
-            raise not_etcd(self.endpoint, "/health")
+            raise not_etcd_error(self.endpoint, "/health")
         if status == _OK and str(answer["health"]).lower() == "true":
             return True, ""
         return False, str(answer.get("reason") or "no reason given")
@@ -156,10 +156,10 @@ class Client:
         answer = self._transport.call("Maintenance/Status", {}, timeout=timeout)
         header, downgrade = answer.get("header", {}), answer.get("downgradeInfo") or {}
         return Status(
-            member_id=_hex(header.get("member_id")),
-            cluster_id=_hex(header.get("cluster_id")),
+            member_id=_hex_id(header.get("member_id")),
+            cluster_id=_hex_id(header.get("cluster_id")),
             version=str(answer.get("version", "")),
-            leader_id=_hex(answer.get("leader")),
+            leader_id=_hex_id(answer.get("leader")),
             is_learner=bool(answer.get("isLearner", False)),
             db_size=int(answer.get("dbSize", 0)),
             db_size_in_use=int(answer.get("dbSizeInUse", 0)),
@@ -176,7 +176,7 @@ class Client:
         """Return the server's member ID from its metrics. Needs no credentials, and works for learners."""
         match = _SERVER_ID.search(self.metrics(timeout=timeout))
         if match is None:
-            raise not_etcd(self.endpoint, "/metrics")
+            raise not_etcd_error(self.endpoint, "/metrics")
         return match.group(1)
 
     def silent_peers(self, *, timeout: float | None = None) -> tuple[str, ...]:
@@ -187,7 +187,7 @@ class Client:
         metrics = self.metrics(timeout=timeout)
         own = _SERVER_ID.findall(metrics)
         if not own:
-            raise not_etcd(self.endpoint, "/metrics")
+            raise not_etcd_error(self.endpoint, "/metrics")
         reached = {*own, *_ACTIVE_PEER.findall(metrics)}
         members = self.members(linearizable=False, timeout=timeout)
         return tuple(member.id for member in members if member.id not in reached)
@@ -201,7 +201,7 @@ class Client:
 
         :raises Rejected: ``not leader``, or ``bad leader transferee`` for a learner or an unknown member.
         """
-        self._change("Maintenance/MoveLeader", {"targetID": _decimal(member_id)}, timeout)
+        self._change("Maintenance/MoveLeader", {"targetID": _decimal_id(member_id)}, timeout)
 
     def downgrade(self, action: str, target: str = "", *, timeout: float | None = None) -> None:
         """Validate, enable or cancel a downgrade of the whole cluster (etcd 3.6 and newer).
@@ -221,7 +221,7 @@ class Client:
         etcd 3.4 always returns the local copy, which is up to date just after a successful call of ``healthy``.
         """
         answer = self._read("Cluster/MemberList", {"linearizable": linearizable}, timeout)
-        return tuple(_member(entry) for entry in answer.get("members", ()))
+        return tuple(_parse_member(entry) for entry in answer.get("members", ()))
 
     def member_add(self, peer_urls: t.Sequence[str], *, learner: bool, timeout: float | None = None) -> Member:
         """Add a member to the member list, and return the new member. Its server must be started afterwards.
@@ -232,18 +232,18 @@ class Client:
             restarted.
         """
         request = {"peerURLs": list(peer_urls), "isLearner": learner}
-        return _member(self._change("Cluster/MemberAdd", request, timeout).get("member", {}))
+        return _parse_member(self._change("Cluster/MemberAdd", request, timeout).get("member", {}))
 
     def member_remove(self, member_id: str, *, timeout: float | None = None) -> None:
         """Remove a member from the cluster.
 
         :raises NotFound: there is no such member, or the member has already been removed.
         """
-        self._change("Cluster/MemberRemove", {"ID": _decimal(member_id)}, timeout)
+        self._change("Cluster/MemberRemove", {"ID": _decimal_id(member_id)}, timeout)
 
     def member_update(self, member_id: str, peer_urls: t.Sequence[str], *, timeout: float | None = None) -> None:
         """Replace a member's peer URLs. Before etcd 3.5.31 and 3.6.12, this also turned a learner into a voter."""
-        request = {"ID": _decimal(member_id), "peerURLs": list(peer_urls)}
+        request = {"ID": _decimal_id(member_id), "peerURLs": list(peer_urls)}
         self._change("Cluster/MemberUpdate", request, timeout)
 
     def member_promote(self, member_id: str, *, timeout: float | None = None) -> None:
@@ -251,7 +251,7 @@ class Client:
 
         :raises Rejected: the member is not in sync with the leader, or is not a learner.
         """
-        self._change("Cluster/MemberPromote", {"ID": _decimal(member_id)}, timeout)
+        self._change("Cluster/MemberPromote", {"ID": _decimal_id(member_id)}, timeout)
 
     # --- alarms ---
 
@@ -259,7 +259,7 @@ class Client:
         """Return all alarms of the cluster. Needs a leader."""
         answer = self._read("Maintenance/Alarm", {"action": "GET"}, timeout)
         return tuple(
-            Alarm(member_id=_hex(entry.get("memberID")), kind=str(entry.get("alarm", "NONE")))
+            Alarm(member_id=_hex_id(entry.get("memberID")), kind=str(entry.get("alarm", "NONE")))
             for entry in answer.get("alarms", ())
         )
 
@@ -268,7 +268,7 @@ class Client:
 
         Before 3.6, the cluster then accepts writes again even if another member still has a CORRUPT alarm.
         """
-        request = {"action": "DEACTIVATE", "memberID": _decimal(alarm.member_id), "alarm": alarm.kind}
+        request = {"action": "DEACTIVATE", "memberID": _decimal_id(alarm.member_id), "alarm": alarm.kind}
         self._change("Maintenance/Alarm", request, timeout)
 
     def compact(self, revision: int, *, timeout: float | None = None) -> None:
@@ -300,7 +300,7 @@ class Client:
         text = self.metrics(timeout=timeout)
         size, quota = _DB_SIZE.search(text), _QUOTA.search(text)
         if size is None or quota is None:
-            raise not_etcd(self.endpoint, "/metrics")
+            raise not_etcd_error(self.endpoint, "/metrics")
         return Space(int(float(size.group(1))), int(float(quota.group(1))))
 
     # --- keys ---
@@ -332,7 +332,7 @@ class Client:
             "serializable": serializable,
         }
         answer = self._read("KV/Range", request, timeout)
-        entries = tuple(_key_value(entry) for entry in answer.get("kvs", ()))
+        entries = tuple(_parse_key_value(entry) for entry in answer.get("kvs", ()))
         return KeyPage(entries, int(answer.get("count", 0)), revision or _revision(answer))
 
     def get_prefix(self, prefix: bytes, *, limit: int = 0) -> KeyPage:
@@ -341,9 +341,9 @@ class Client:
         The keys are read in pages of bounded size, all at the same revision. If a compaction removes that revision, the
         read starts again.
 
-        :raises InvalidInput: there are more than ``MOST_KEYS`` keys, or their values exceed ``MOST_BYTES``.
+        :raises InvalidInput: there are more than ``MAX_KEYS`` keys, or their values exceed ``MAX_VALUE_BYTES``.
         """
-        for _attempt in range(_ATTEMPTS - 1):
+        for _attempt in range(_MAX_READ_ATTEMPTS - 1):
             try:
                 return self._get_prefix(prefix, limit)
             except Rejected as error:
@@ -359,8 +359,8 @@ class Client:
         entries, size = list(first.entries), 0
         while True:
             size += sum(len(entry.value) for entry in page.entries)
-            if number > MOST_KEYS or size > MOST_BYTES:
-                raise _too_many(prefix, first.count)
+            if number > MAX_KEYS or size > MAX_VALUE_BYTES:
+                raise _too_many_keys_error(prefix, first.count)
             if len(entries) >= number or not page.entries:
                 return dataclasses.replace(first, entries=tuple(entries))
             rest, length = KeyRange(entries[-1].key + b"\0", keys.end), min(number - len(entries), next_length(page))
@@ -439,21 +439,21 @@ def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -
     return Client(TRANSPORTS[transport](endpoint.rstrip("/"), connection), connection.cluster_id)
 
 
-def _hex(decimal: t.Any) -> str:
+def _hex_id(decimal: t.Any) -> str:
     """Convert a decimal ID from etcd's JSON to hexadecimal. Return an empty string for 0 or a missing ID."""
     number = int(decimal or 0)
     return format(number, "x") if number else ""
 
 
-def _decimal(member_id: str) -> str:
+def _decimal_id(member_id: str) -> str:
     """Convert a hexadecimal member ID to the decimal string of etcd's JSON."""
     return str(int(member_id or "0", 16))  # a CORRUPT alarm may have no member ID
 
 
-def _member(entry: t.Mapping[str, t.Any]) -> Member:
+def _parse_member(entry: t.Mapping[str, t.Any]) -> Member:
     """Convert a member from etcd's JSON."""
     return Member(
-        id=_hex(entry.get("ID")),
+        id=_hex_id(entry.get("ID")),
         name=str(entry.get("name", "")),
         peer_urls=tuple(entry.get("peerURLs", ())),
         client_urls=tuple(entry.get("clientURLs", ())),
@@ -461,7 +461,7 @@ def _member(entry: t.Mapping[str, t.Any]) -> Member:
     )
 
 
-def _key_value(entry: t.Mapping[str, t.Any]) -> KeyValue:
+def _parse_key_value(entry: t.Mapping[str, t.Any]) -> KeyValue:
     """Convert a key and its value from etcd's JSON."""
     return KeyValue(
         key=base64.b64decode(entry.get("key", "")),
@@ -496,13 +496,13 @@ def next_length(page: KeyPage) -> int:
     the previous page.
     """
     largest = max(len(entry.value) for entry in page.entries)
-    return max(1, min(10 * len(page.entries), _PAGE_BYTES // (largest + _KEY_BYTES)))
+    return max(1, min(10 * len(page.entries), _PAGE_BYTES // (largest + _KEY_OVERHEAD_BYTES)))
 
 
-def _too_many(prefix: bytes, count: int) -> InvalidInput:
+def _too_many_keys_error(prefix: bytes, count: int) -> InvalidInput:
     """Build the error for a prefix whose keys exceed the limits of ``get_prefix``."""
     return InvalidInput(
-        f"{count} keys begin with {prefix.decode('utf-8', 'replace')!r}. One read is limited to {MOST_KEYS} keys and "
-        f"{MOST_BYTES >> 20} MiB of values.",
+        f"{count} keys begin with {prefix.decode('utf-8', 'replace')!r}. One read is limited to {MAX_KEYS} keys and "
+        f"{MAX_VALUE_BYTES >> 20} MiB of values.",
         remedy="Use a longer prefix.",
     )

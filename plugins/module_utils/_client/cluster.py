@@ -22,12 +22,12 @@ from .._core.errors import (
 from .._core.model import Alarm, Member, ObservedEndpoint
 from .._machine.waiting import in_parallel
 from .client import Client, connect
-from .gateway import not_etcd
+from .gateway import not_etcd_error
 from .transport import Connection
 
 _DENIED = (PermissionDenied, Unauthenticated)
 # Password hashing is slow by design, so a login can take seconds on a busy machine.
-_PATIENCE = 4
+_LOGIN_TIMEOUT_FACTOR = 4
 
 
 class _EndpointReader:
@@ -50,7 +50,7 @@ class _EndpointReader:
             try:
                 return request()
             except (AttributeError, TypeError, ValueError) as error:
-                raise not_etcd(self._endpoint, "requests") from error
+                raise not_etcd_error(self._endpoint, "requests") from error
         except ForVoters:
             self.silent = True  # learners accept no logins
             return None
@@ -82,7 +82,7 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         return ObservedEndpoint(endpoint=client.endpoint, healthy=False, problem=error.message, denied=denied)
     reader = _EndpointReader(client.endpoint)
     if healthy:
-        timeout *= _PATIENCE
+        timeout *= _LOGIN_TIMEOUT_FACTOR
     else:
         reader.problems.append(f"{client.endpoint} is not healthy: {reason}.")
     versions = reader.read(lambda: client.versions(timeout=timeout))
@@ -178,7 +178,7 @@ class ClusterClient:
         observed = check_endpoints(initial_clients, timeout=timeout)
         members, linearizable = next((answer.members for answer in observed if answer.members is not None), None), True
         if members is None:
-            members, linearizable = self._own_list(initial_clients, observed, timeout), False
+            members, linearizable = self._local_member_list(initial_clients, observed, timeout), False
         listed = self._listed if members is None else members
         if not self._whole or listed is None:
             return ObservedCluster(observed, members, linearizable and members is not None)
@@ -202,7 +202,7 @@ class ClusterClient:
         for client in self._clients.values():
             client.close()
 
-    def _own_list(
+    def _local_member_list(
         self, clients: t.Sequence[Client], observed: t.Sequence[ObservedEndpoint], timeout: float
     ) -> tuple[Member, ...] | None:
         """Return the local member list of the first voter that provides it, or ``None`` if no voter does."""

@@ -46,10 +46,10 @@ _OTHER_PATHS = {
 DEFAULT_PORT = 2379
 
 # etcd's share of a call's timeout, so that its own error arrives before the socket times out.
-_SERVER_SHARE = 0.9
+_SERVER_TIMEOUT_FRACTION = 0.9
 
 # If tokens are valid for only a second, a token can expire before a busy server has handled the request.
-_LOGINS = 4
+_MAX_LOGIN_RETRIES = 4
 
 # etcd's messages
 AUTHENTICATION_OFF = "authentication is not enabled"
@@ -161,7 +161,7 @@ _TLS_ERRORS: dict[str, tuple[type[ClientError], str, str]] = {
 }
 
 
-def path_of(rpc: str) -> str:
+def gateway_path(rpc: str) -> str:
     """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``."""
     service, _slash, call = rpc.partition("/")
     words = [word for word in re.findall("[A-Z][a-z]+", call) if word != service]
@@ -203,7 +203,7 @@ def kind_of(status: int) -> type[ClientError]:
     return _BY_STATUS.get(status) or (Unavailable if status >= http.client.INTERNAL_SERVER_ERROR else Rejected)
 
 
-def not_etcd(endpoint: str, what: str, **details: str) -> NotFound:
+def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
     """Build the exception for a response that etcd would never send. ``what`` is the requested call or path."""
     return NotFound(
         f"{endpoint} does not answer {what} as etcd does.",
@@ -235,7 +235,7 @@ def json_object(body: str) -> dict[str, t.Any] | None:
     return answer if isinstance(answer, dict) else None
 
 
-class Limit:
+class Deadline:
     """The deadline for a whole call, ``seconds`` from now."""
 
     def __init__(self, seconds: float) -> None:
@@ -274,14 +274,14 @@ class GatewayTransport:
         limit = self._limit(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
-        for _login in range(_LOGINS):
+        for _login in range(_MAX_LOGIN_RETRIES):
             if self._token is None:
                 self._authenticate(limit)
             try:
                 return self._post(rpc, request, limit)
             except Unauthenticated as error:
                 # Tokens become invalid when they expire, the server restarts, or users or roles change.
-                if not _is_stale(error):
+                if not _is_stale_token(error):
                     raise
             self._token = None
         self._authenticate(limit)
@@ -293,11 +293,11 @@ class GatewayTransport:
     def close(self) -> None:
         self._http.close()
 
-    def _limit(self, timeout: float | None) -> Limit:
+    def _limit(self, timeout: float | None) -> Deadline:
         """Start the deadline for a call, by default with the timeout of the connection."""
-        return Limit(self._connection.timeout if timeout is None else timeout)
+        return Deadline(self._connection.timeout if timeout is None else timeout)
 
-    def _authenticate(self, limit: Limit) -> None:
+    def _authenticate(self, limit: Deadline) -> None:
         """Log in and store the token.
 
         If the password is wrong, try ``new_password``. The password that works is tried first from then on.
@@ -311,7 +311,7 @@ class GatewayTransport:
             self._token = self._log_in(self._passwords[1], limit)
             self._passwords.reverse()
 
-    def _log_in(self, password: str, limit: Limit) -> str:
+    def _log_in(self, password: str, limit: Deadline) -> str:
         """Log in with a password and return the token, or an empty string if authentication is disabled."""
         request = {"name": self._connection.user, "password": password}
         try:
@@ -321,26 +321,26 @@ class GatewayTransport:
                 raise
             return ""
 
-    def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Limit) -> dict[str, t.Any]:
+    def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
         """Send one call with the current token, and return the decoded response.
 
         :raises ClientError: the call failed.
         """
-        milliseconds = max(1, int(limit.remaining * 1000 * _SERVER_SHARE))
+        milliseconds = max(1, int(limit.remaining * 1000 * _SERVER_TIMEOUT_FRACTION))
         headers = {"Content-Type": "application/json", "Grpc-Timeout": f"{milliseconds}m"}
         if self._token:
             headers["Authorization"] = self._token
         body = json.dumps(request).encode("ascii")
-        status, text = self._exchange("POST", path_of(rpc), body, headers, limit)
+        status, text = self._exchange("POST", gateway_path(rpc), body, headers, limit)
         if status != http.client.OK:
             raise error_of(self.endpoint, rpc, status, text)
         answer = json_object(text)
         if answer is None:
-            raise not_etcd(self.endpoint, rpc, reason="not JSON")
+            raise not_etcd_error(self.endpoint, rpc, reason="not JSON")
         return answer
 
     def _exchange(
-        self, method: str, path: str, body: bytes | None, headers: dict[str, str], limit: Limit
+        self, method: str, path: str, body: bytes | None, headers: dict[str, str], limit: Deadline
     ) -> tuple[int, str]:
         """Send one HTTP request, and return the status and the body of the response.
 
@@ -350,15 +350,15 @@ class GatewayTransport:
         try:
             self._connect(limit)
             identified = self._connection.client_cert is not None if self.endpoint.startswith("https:") else None
-            with _time_limit(self._http.sock, limit):
+            with _enforce_deadline(self._http.sock, limit):
                 self._http.request(method, path, body=body, headers=headers)
                 response = self._http.getresponse()
                 return response.status, response.read().decode("utf-8", "replace")
         except (OSError, http.client.HTTPException) as error:
             self._http.close()
-            raise _unreachable(self.endpoint, error, limit.seconds, identified=identified) from error
+            raise _connection_error(self.endpoint, error, limit.seconds, identified=identified) from error
 
-    def _connect(self, limit: Limit) -> None:
+    def _connect(self, limit: Deadline) -> None:
         """Connect unless the existing connection is still open, and set the socket's timeout to the remaining time.
 
         If the existing connection is readable before a request was sent, the server has closed it.
@@ -378,7 +378,7 @@ class GatewayTransport:
 
 
 @contextlib.contextmanager
-def _time_limit(sock: socket.socket, limit: Limit) -> t.Iterator[None]:
+def _enforce_deadline(sock: socket.socket, limit: Deadline) -> t.Iterator[None]:
     """Shut the socket down if the ``with`` block is still running at the deadline.
 
     The socket's own timeout is not enough, because it starts again with each packet.
@@ -406,7 +406,7 @@ def _time_limit(sock: socket.socket, limit: Limit) -> t.Iterator[None]:
         raise socket.timeout("timed out")
 
 
-def _is_stale(error: Unauthenticated) -> bool:
+def _is_stale_token(error: Unauthenticated) -> bool:
     """Return whether an authentication error may be due to an outdated token, rather than a password or certificate."""
     reason = error.details.get("reason", "")
     return "authentication failed" not in reason and "CommonName" not in reason and bool(reason)
@@ -479,7 +479,7 @@ def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)
 
 
-def _unreachable(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
+def _connection_error(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
     """Convert a socket, TLS or HTTP error to a ``ClientError`` that explains why no response arrived.
 
     :param seconds: the timeout of the call.

@@ -24,7 +24,7 @@ from urllib.parse import urlsplit
 from .._core.address import bracketed
 from .._core.errors import ClientError, InvalidInput, NotFound, Unreachable
 from .._machine.files import read_bytes, read_text
-from .gateway import DEFAULT_PORT, GatewayTransport, Limit, error_of, tls_error
+from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, error_of, tls_error
 from .grpc_proto import Messages
 from .transport import Connection, LibraryMissing
 
@@ -66,15 +66,15 @@ class GrpcTransport(GatewayTransport):
                 "The transport grpc does not support validate_certs=false.",
                 remedy="Set ca_path to the CA certificate instead, or set transport to gateway.",
             )
-        self._grpc = _grpc()
+        self._grpc = _import_grpc()
         self._messages = load_messages()
         self._channel: t.Any = None
 
     def close(self) -> None:
         super().close()
-        self._drop()
+        self._close_channel()
 
-    def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Limit) -> dict[str, t.Any]:
+    def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
         """Send one call over gRPC, and return the response in the gateway's JSON format."""
         method = self._messages.method(rpc)
         if self._channel is None:
@@ -86,26 +86,27 @@ class GrpcTransport(GatewayTransport):
         try:
             answer: dict[str, t.Any] = ask(request, timeout=max(limit.remaining, 0.001), metadata=metadata)
         except self._grpc.RpcError as error:
-            failure = failure_of(self.endpoint, rpc, error.code().value[0], error.details() or "", limit.seconds)
+            failure = grpc_error(self.endpoint, rpc, error.code().value[0], error.details() or "", limit.seconds)
             if isinstance(failure, Unreachable):
-                self._drop()
+                self._close_channel()
             raise failure from error
         return answer
 
-    def _drop(self) -> None:
+    def _close_channel(self) -> None:
         """Close the gRPC channel, if one is open."""
         if self._channel is not None:
             self._channel.close()
             self._channel = None
 
     def _make_channel(self) -> t.Any:
+        """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS."""
         url = urlsplit(self.endpoint)
         target = f"dns:///{bracketed(url.hostname or '')}:{url.port or DEFAULT_PORT}"
         if url.scheme == "http":
             return self._grpc.insecure_channel(target, options=_OPTIONS)
         connection = self._connection
         try:
-            authorities = read_bytes(connection.ca_path) if connection.ca_path else _system_authorities()
+            authorities = read_bytes(connection.ca_path) if connection.ca_path else _read_system_cas()
             chain = read_bytes(connection.client_cert) if connection.client_cert else None
             key = read_bytes(connection.client_key) if connection.client_key else chain
         except OSError as error:
@@ -114,7 +115,7 @@ class GrpcTransport(GatewayTransport):
         return self._grpc.secure_channel(target, credentials, options=_OPTIONS)
 
 
-def failure_of(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:
+def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:
     """Build the exception for a failed gRPC call, with the same class as the gateway transport would raise.
 
     :param code: the gRPC code.
@@ -149,12 +150,12 @@ def is_installed(requirements: t.Sequence[str]) -> bool:
     If ``requirements`` is not empty, the virtual environment must also have been created with exactly these
     requirements.
     """
-    _use_environment()
+    _add_venv_to_path()
     made_with = read_text(os.path.join(_VENV, "requirements.txt")).splitlines() if requirements else []
     return made_with == list(requirements) and all(importlib.util.find_spec(name) for name in ("grpc", "etcd3"))
 
 
-def _use_environment() -> None:
+def _add_venv_to_path() -> None:
     """Add the packages of the role's virtual environment to ``sys.path``, if that environment exists."""
     packages = "{}/lib/python{}.{}/site-packages".format(_VENV, *sys.version_info)
     if os.path.isdir(packages) and packages not in sys.path:
@@ -162,7 +163,7 @@ def _use_environment() -> None:
 
 
 @functools.lru_cache(maxsize=None)
-def _grpc() -> t.Any:
+def _import_grpc() -> t.Any:
     """Import and return the ``grpc`` module.
 
     :raises LibraryMissing: this Python cannot import the module.
@@ -172,7 +173,7 @@ def _grpc() -> t.Any:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
     os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
-    _use_environment()
+    _add_venv_to_path()
     try:
         return importlib.import_module("grpc")
     except ImportError as error:
@@ -205,7 +206,7 @@ def _library_missing(error: Exception) -> LibraryMissing:
     )
 
 
-def _system_authorities() -> bytes | None:
+def _read_system_cas() -> bytes | None:
     """Return the CA certificates that Python trusts as PEM, or ``None``. By default, gRPC would use its own bundle."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:

@@ -35,19 +35,19 @@ class _Field(t.NamedTuple):
     repeated: bool = False
 
 
-def _of(name: str, number: int, kind: str, *, repeated: bool = False) -> _Field:
+def _message_field(name: str, number: int, kind: str, *, repeated: bool = False) -> _Field:
     """Describe a field whose type is the etcd message named ``kind``."""
     return _Field(name, number, _MESSAGE, f".{PACKAGE}.{kind}", repeated)
 
 
-_HEADER = _of("header", 1, "ResponseHeader")
+_HEADER = _message_field("header", 1, "ResponseHeader")
 
 # The messages that etcd3 lacks, and the fields that its messages lack.
 _FIELDS: dict[str, tuple[_Field, ...]] = {
     "AuthStatusRequest": (),
     "AuthStatusResponse": (_HEADER, _Field("enabled", 2, _BOOL), _Field("authRevision", 3, _UINT64)),
     "UserAddOptions": (_Field("no_password", 1, _BOOL),),
-    "AuthUserAddRequest": (_of("options", 3, "UserAddOptions"),),
+    "AuthUserAddRequest": (_message_field("options", 3, "UserAddOptions"),),
     "DowngradeInfo": (_Field("enabled", 1, _BOOL), _Field("targetVersion", 2, _STRING)),
     "DowngradeRequest": (
         _Field("action", 1, _ENUM, f".{PACKAGE}.DowngradeRequest.DowngradeAction"),
@@ -58,14 +58,14 @@ _FIELDS: dict[str, tuple[_Field, ...]] = {
     "MemberAddRequest": (_Field("isLearner", 2, _BOOL),),
     "MemberListRequest": (_Field("linearizable", 1, _BOOL),),
     "MemberPromoteRequest": (_Field("ID", 1, _UINT64),),
-    "MemberPromoteResponse": (_HEADER, _of("members", 2, "Member", repeated=True)),
+    "MemberPromoteResponse": (_HEADER, _message_field("members", 2, "Member", repeated=True)),
     "StatusResponse": (
         _Field("raftAppliedIndex", 7, _UINT64),
         _Field("errors", 8, _STRING, repeated=True),
         _Field("dbSizeInUse", 9, _INT64),
         _Field("isLearner", 10, _BOOL),
         _Field("storageVersion", 11, _STRING),
-        _of("downgradeInfo", 13, "DowngradeInfo"),
+        _message_field("downgradeInfo", 13, "DowngradeInfo"),
     ),
 }
 _ENUMS = {"DowngradeRequest": ("DowngradeAction", ("VALIDATE", "ENABLE", "CANCEL"))}
@@ -103,7 +103,7 @@ class Messages:
         for dependency in generated.DESCRIPTOR.dependencies:
             self._pool.AddSerializedFile(dependency.serialized_pb)
         file = description.FromString(generated.DESCRIPTOR.serialized_pb)
-        _complete(file)
+        _add_missing_definitions(file)
         self._pool.AddSerializedFile(file.SerializeToString())
 
     def method(self, rpc: str) -> Method:
@@ -133,7 +133,7 @@ class Messages:
         return self._factory.MessageFactory(self._pool).GetPrototype(described)  # protobuf 3
 
 
-def _complete(file: t.Any) -> None:
+def _add_missing_definitions(file: t.Any) -> None:
     """Add the missing messages, fields, enums and methods to a ``FileDescriptorProto``, in place.
 
     Each item is checked separately, because a newer ``etcd3`` may already have some of them.

@@ -60,6 +60,7 @@ class KeyRange(t.NamedTuple):
         return self.first <= key and (self.end == _OPEN or key < self.end) if self.end else key == self.first
 
     def __str__(self) -> str:
+        """Format the range in the notation that ``parse`` accepts."""
         first, end = (part.decode("utf-8", "backslashreplace") for part in self)
         if not end and not first.endswith("*") and not first.startswith("["):
             return first
@@ -73,7 +74,7 @@ class KeyRange(t.NamedTuple):
 # --- Convert between values in playbooks and the bytes that etcd stores ---
 
 # Earlier versions of this collection stored booleans as Python prints them.
-_FORMER_BOOLEANS = {b"True": True, b"False": False}
+_LEGACY_BOOLEANS = {b"True": True, b"False": False}
 
 
 def to_bytes(value: t.Any) -> bytes:
@@ -111,7 +112,7 @@ def is_stored_as(stored: bytes, value: t.Any) -> bool:
     if isinstance(value, str):
         return stored == to_bytes(value)
     try:
-        meaning = _FORMER_BOOLEANS[stored] if stored in _FORMER_BOOLEANS else json.loads(stored.decode())
+        meaning = _LEGACY_BOOLEANS[stored] if stored in _LEGACY_BOOLEANS else json.loads(stored.decode())
     except (RecursionError, ValueError):
         return False
     # Compare the JSON, because 1 == True in Python.

@@ -74,11 +74,11 @@ def local_url(environment: t.Mapping[str, str]) -> str:
     those URLs serve the gateway.
     """
     listened = environment.get("ETCD_LISTEN_CLIENT_HTTP_URLS") or environment.get("ETCD_LISTEN_CLIENT_URLS")
-    urls = [_reachable(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
-    return min((url for url in urls if url), key=_rank, default="")
+    urls = [_connectable_url(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
+    return min((url for url in urls if url), key=_url_preference, default="")
 
 
-def _rank(url: str) -> int:
+def _url_preference(url: str) -> int:
     """Return the sort key for ``local_url``: 0 for loopback without TLS, 2 for loopback with TLS, and otherwise 1."""
     secure = url.startswith("https:")
     if is_loopback(urlsplit(url).hostname or ""):
@@ -86,7 +86,7 @@ def _rank(url: str) -> int:
     return 1
 
 
-def _reachable(url: str) -> str:
+def _connectable_url(url: str) -> str:
     """Convert a listen URL to a URL to connect to. Return an empty string if it is not an HTTP or HTTPS URL.
 
     A wildcard address or ``localhost`` is replaced with a loopback address.
@@ -114,18 +114,18 @@ def common_name(path: str) -> str:
         with open(path, encoding="latin-1") as file:
             text = file.read()
         certificate = text[text.index(_BEGIN) : text.index(_END) + len(_END)]
-        ((_tag, signed),) = _elements(ssl.PEM_cert_to_DER_cert(certificate))
-        fields = list(_elements(next(_elements(signed))[1]))
+        ((_tag, signed),) = _der_elements(ssl.PEM_cert_to_DER_cert(certificate))
+        fields = list(_der_elements(next(_der_elements(signed))[1]))
         # serial number, algorithm, issuer, validity, subject; the version comes first, and may be missing
         subject = fields[5 if fields[0][0] == _VERSION else 4][1]
-        attributes = [attribute for _tag, group in _elements(subject) for _tag, attribute in _elements(group)]
-        names = [value for (_tag, kind), (_tag, value) in map(_elements, attributes) if kind == _COMMON_NAME]
+        attributes = [attribute for _tag, group in _der_elements(subject) for _tag, attribute in _der_elements(group)]
+        names = [value for (_tag, kind), (_tag, value) in map(_der_elements, attributes) if kind == _COMMON_NAME]
         return names[-1].decode("utf-8", "replace") if names else ""
     except (IndexError, OSError, StopIteration, ValueError) as error:
         raise InvalidInput(f"The client certificate in {path} cannot be read: {error}.") from error
 
 
-def _elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
+def _der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
     """Yield the tag and the content of each top-level element in DER data."""
     while data:
         tag, length, begin = data[0], data[1], 2

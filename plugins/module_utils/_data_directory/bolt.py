@@ -93,7 +93,7 @@ class Database:
     def entries(self, bucket: bytes, since: bytes = b"") -> t.Iterator[Entry]:
         """Yield the entries of a bucket in key order, starting at the key ``since``. A missing bucket is empty."""
         root, inline = self._bucket(bucket)
-        found = self._entries_below(root, since) if root else _entries_of(inline) if inline is not None else iter(())
+        found = self._entries_below(root, since) if root else _leaf_entries(inline) if inline is not None else iter(())
         yield from itertools.dropwhile(lambda entry: entry.key < since, found)
 
     def applied(self) -> tuple[int, int]:
@@ -107,14 +107,15 @@ class Database:
             raise DataError(f"{self._path} is damaged: {error}.") from error
 
     def _applied(self) -> tuple[int, int]:
+        """Return the result of ``applied``, without converting parse errors."""
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
         # If the last write deleted a key, a compaction may have removed its tombstone.
-        compacted = _revision_of(meta.get(b"scheduledCompactRev", b""))
+        compacted = _main_revision(meta.get(b"scheduledCompactRev", b""))
         root, inline = self._bucket(b"key")
         leaf = self._last_leaf(root) if root else inline
-        keys = [entry.key for entry in _entries_of(leaf)] if leaf is not None else []
+        keys = [entry.key for entry in _leaf_entries(leaf)] if leaf is not None else []
         index = int.from_bytes(meta.get(b"consistent_index", b""), "big")
-        return index, max([compacted, *map(_revision_of, keys[-1:])])
+        return index, max([compacted, *map(_main_revision, keys[-1:])])
 
     def _bucket(self, name: bytes) -> tuple[int, Leaf | None]:
         """Return the root page number and the inline leaf of a bucket, or ``(0, None)`` if there is no such bucket.
@@ -181,7 +182,7 @@ class Database:
         kind, size = self._kind_and_size(root)
         if kind == _LEAF:
             position = root * self._page_size
-            yield from _entries_of(Leaf(self.read(position, size * self._page_size), position))
+            yield from _leaf_entries(Leaf(self.read(position, size * self._page_size), position))
             return
         children = self._children(root, size)
         for child, following in itertools.zip_longest(children, children[1:]):
@@ -189,12 +190,12 @@ class Database:
                 yield from self._entries_below(child.page, since)
 
 
-def _revision_of(key: bytes) -> int:
+def _main_revision(key: bytes) -> int:
     """Return the main revision in a revision key of etcd, or 0 for an empty key."""
     return int.from_bytes(key[:8], "big")
 
 
-def _entries_of(leaf: Leaf) -> t.Iterator[Entry]:
+def _leaf_entries(leaf: Leaf) -> t.Iterator[Entry]:
     """Yield the entries of a leaf page."""
     data, position = leaf
     length = _PAGE.unpack_from(data)[2]

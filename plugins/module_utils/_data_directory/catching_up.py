@@ -75,16 +75,16 @@ def stored_size(data_dir: str, wal_dir: str) -> int:
     snap = os.path.join(data_dir, "member", "snap")
     databases = [os.path.join(snap, name) for name in list_directory(snap) if name.endswith("db")]
     complete = [os.path.join(wal_dir, name) for name in sorted(list_directory(wal_dir)) if name.endswith(".wal")][:-1]
-    return _size_of([*databases, *complete])
+    return _total_size([*databases, *complete])
 
 
 def received_size(data_dir: str) -> int:
     """Return how many bytes of a snapshot have arrived from the leader so far, or 0 if no transfer has begun."""
     snap = os.path.join(data_dir, "member", "snap")
-    return _size_of(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
+    return _total_size(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
 
 
-def _size_of(paths: t.Iterable[str]) -> int:
+def _total_size(paths: t.Iterable[str]) -> int:
     """Return the total size of the files in bytes, ignoring files that no longer exist."""
     size = 0
     for path in paths:

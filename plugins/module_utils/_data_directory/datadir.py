@@ -27,7 +27,7 @@ from .fence_record import read_record
 from .restore_note import RESTORED, restored
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
 from .wal_record import Fields, fields, message, number
-from .wal_tail import FORMER_API, is_whole_raft_snapshot
+from .wal_tail import V2_REQUEST, is_whole_raft_snapshot
 
 # --- Read the cluster's members from the data of one member ---
 #
@@ -35,7 +35,7 @@ from .wal_tail import FORMER_API, is_whole_raft_snapshot
 # are in the WAL.
 
 _ADD, _REMOVE = 0, 1
-_RAFT = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap\Z")
+_RAFT_SNAPSHOT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap\Z")
 Node = t.Dict[str, t.Any]
 
 
@@ -50,7 +50,7 @@ def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
     """
     directory = os.path.join(path, "member", "snap")
     for name in reversed(names_in(directory)):
-        match = _RAFT.match(name)
+        match = _RAFT_SNAPSHOT_NAME.match(name)
         if match:
             term, index = (int(part, 16) for part in match.groups())
             snapshot = os.path.join(directory, name)
@@ -59,7 +59,7 @@ def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
     return 0, ""
 
 
-def store_of(snapshot: str) -> Node:
+def read_v2_store(snapshot: str) -> Node:
     """Return the root node of the v2 store in a raft snapshot file.
 
     :raises DataError: the file is not a valid raft snapshot.
@@ -83,8 +83,8 @@ def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]
     members: dict[str, tuple[str, ...]] = {}
     if snapshot:
         with contextlib.suppress(AttributeError, DataError, KeyError, TypeError, ValueError):
-            members.update(_stored(store_of(snapshot)))
-    for _index, kind, member_id, context in _changes(wal, begin):
+            members.update(_v2_store_members(read_v2_store(snapshot)))
+    for _index, kind, member_id, context in _membership_changes(wal, begin):
         if kind == _REMOVE:
             members.pop(member_id, None)
             continue
@@ -104,7 +104,7 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
     """
     promotions = {
         member_id: index
-        for index, kind, member_id, context in _changes(wal, begin)
+        for index, kind, member_id, context in _membership_changes(wal, begin)
         if kind == _ADD and b'"isPromote":true' in context.replace(b" ", b"")
     }
     if not promotions:
@@ -139,14 +139,14 @@ def known_members(path: str) -> dict[str, str]:
     return members
 
 
-def _stored(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
+def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
     """Yield the ID and the peer URLs of each member in the v2 store with this root node."""
     for name, node in root["Children"]["0"]["Children"]["members"]["Children"].items():
         attributes = json.loads(node["Children"]["raftAttributes"]["Value"])
         yield name.lstrip("0"), tuple(attributes["peerURLs"])
 
 
-def _changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
+def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
     """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``."""
     for entry in map(fields, entries(segments_after(wal, begin))):
         index = number(entry.get(3))
@@ -158,7 +158,7 @@ def _changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
 # --- Recognize damaged or outdated data from a server's log messages ---
 
 # The messages that etcd 3.4 to 3.7, raft and bbolt log before they exit. Another member has the missing data.
-_TEXTS = (
+_DAMAGE_PATTERNS = (
     # raft: the WAL ends before entries that the member has acknowledged, for example after a reset to a disk image
     r"(?:tocommit|applied)\(\d+\) is out of range \[",
     r"state\.commit \d+ is out of range \[",
@@ -178,7 +178,7 @@ _TEXTS = (
     # the check that the setting initial-corrupt-check enables
     r"found data inconsistency with peers",
 )
-_DAMAGE = re.compile("|".join(_TEXTS))
+_DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
 
 
 def damage(lines: t.Iterable[str]) -> str:
@@ -190,10 +190,10 @@ def damage(lines: t.Iterable[str]) -> str:
 # --- Inspect, move and delete the data directory ---
 
 _ASIDE = ".aside-"
-_BESIDE = "restored"
-_STAMP = "%Y%m%dT%H%M%SZ"
+_STAGING_SUFFIX = "restored"
+_TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 # The member ID that results from etcd's defaults for peer URL and token: http://localhost:2380 and etcd-cluster.
-_UNCONFIGURED = "8e9e05c52164694d"
+_DEFAULT_MEMBER_ID = "8e9e05c52164694d"
 
 
 def observe(
@@ -209,13 +209,13 @@ def observe(
     """
     wal = wal_path or os.path.join(path, "member", "wal")
     try:
-        state = _state(path, wal)
+        state = _classify_directory(path, wal)
     except OSError as error:
-        return ObservedData(path=path, wal_path=wal, state="initialised", problem=_unreadable(error))
+        return ObservedData(path=path, wal_path=wal, state="initialised", problem=_unreadable_message(error))
     if state != "initialised":
         return ObservedData(path=path, wal_path=wal, state=state)
     noted = restored(path)
-    former_ids = noted.former_ids or _former_ids(path, noted.time)
+    former_ids = noted.former_ids or _previous_cluster_ids(path, noted.time)
     data = ObservedData(path, wal, state, restored=noted.time, former_ids=former_ids, former_end=tuple(noted.end))
     try:
         member_id, cluster_id = identity(wal)
@@ -226,7 +226,7 @@ def observe(
             term, index = last_entry(wal)
             data = dataclasses.replace(data, last_term=term, last_index=index)
             data = dataclasses.replace(data, peer_urls=peer_urls(snapshot_path, wal, snapshot))
-        unused = member_id == _UNCONFIGURED and not snapshot and not _has_requests(wal)
+        unused = member_id == _DEFAULT_MEMBER_ID and not snapshot and not _has_client_requests(wal)
         data = dataclasses.replace(data, unused=unused)
         if v2_requests:
             data = _with_v2_requests(data, snapshot_path, snapshot)
@@ -234,7 +234,7 @@ def observe(
     except DataError as error:
         return dataclasses.replace(data, problem=str(error))
     except OSError as error:
-        return dataclasses.replace(data, problem=_unreadable(error))
+        return dataclasses.replace(data, problem=_unreadable_message(error))
     return data
 
 
@@ -256,15 +256,15 @@ def move_aside(path: str, *, now: float) -> str | None:
 
     :raises DataError: the directory cannot be moved. Nothing is ever deleted.
     """
-    stamp = time.strftime(_STAMP, time.gmtime(now))
+    stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
     with changing(path, "moved aside", DataError):
-        if not os.path.lexists(path) or (os.path.isdir(path) and not _content(path)):
+        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
             return None
         refuse_foreign_link(path)
         parent_path, name = os.path.split(path)
         if not os.path.islink(path) and not os.path.ismount(path):
-            target = _unused(f"{path}{_ASIDE}{stamp}")
+            target = _unused_path(f"{path}{_ASIDE}{stamp}")
             try:
                 with pinned_directory(parent_path) as parent:
                     os.rename(os.path.join(parent, name), os.path.join(parent, os.path.basename(target)))
@@ -273,9 +273,9 @@ def move_aside(path: str, *, now: float) -> str | None:
                     raise
             else:
                 return target
-        target = _unused(os.path.join(path, f"{_ASIDE}{stamp}"))
+        target = _unused_path(os.path.join(path, f"{_ASIDE}{stamp}"))
         with pinned_directory(path) as directory:
-            names = _content(directory)
+            names = _list_content(directory)
             os.mkdir(os.path.join(directory, os.path.basename(target)), 0o700)
         _move_entries(names, path, target)
     return target
@@ -296,13 +296,13 @@ def beside(path: str) -> str:
     """
     path = path.rstrip("/") or "/"
     if os.path.islink(path) or os.path.ismount(path):
-        return os.path.join(path, f"{_ASIDE}{_BESIDE}")
-    return f"{path}{_ASIDE}{_BESIDE}"
+        return os.path.join(path, f"{_ASIDE}{_STAGING_SUFFIX}")
+    return f"{path}{_ASIDE}{_STAGING_SUFFIX}"
 
 
 def is_prepared(path: str) -> bool:
     """Return whether ``path`` is named like a restore's staging directory, see ``beside``."""
-    return path.endswith(f"{_ASIDE}{_BESIDE}")
+    return path.endswith(f"{_ASIDE}{_STAGING_SUFFIX}")
 
 
 def move_in(path: str) -> None:
@@ -335,24 +335,24 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
         write_whole(os.path.join(directory, RESTORED), text, 0o600)
 
 
-def _former_ids(path: str, restored_at: int) -> tuple[str, ...]:
+def _previous_cluster_ids(path: str, restored_at: int) -> tuple[str, ...]:
     """Return the previous IDs of a restored cluster, read from the data that the restore moved aside.
 
     Early releases did not write these IDs into the restore note. The result is empty if ``restored_at`` is 0, or if no
     such data can be read.
     """
-    since = time.strftime(_STAMP, time.gmtime(restored_at))
+    since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
         directory, beginning = os.path.split(prefix)
         stamped = [name for name in names_in(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
         for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
             with contextlib.suppress(DataError, OSError):
                 at, ids, *_rest = restored(former)
-                return (identity(os.path.join(former, "member", "wal"))[1], *(ids or _former_ids(path, at)))
+                return (identity(os.path.join(former, "member", "wal"))[1], *(ids or _previous_cluster_ids(path, at)))
     return ()
 
 
-def _state(path: str, wal: str) -> str:
+def _classify_directory(path: str, wal: str) -> str:
     """Classify a data directory as ``initialised`` (it has a WAL file), ``absent``, ``empty`` or ``incomplete``."""
     # etcd uses the same criterion.
     if any(name.endswith(".wal") for name in names_in(wal)):
@@ -363,10 +363,10 @@ def _state(path: str, wal: str) -> str:
         return "absent"
     if not os.path.isdir(path):
         return "incomplete"
-    return "incomplete" if _content(path) else "empty"
+    return "incomplete" if _list_content(path) else "empty"
 
 
-def _content(path: str) -> list[str]:
+def _list_content(path: str) -> list[str]:
     """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
     return [name for name in names_in(path) if name != "lost+found" and not name.startswith(_ASIDE)]
 
@@ -388,11 +388,11 @@ def delete(path: str) -> None:
         if keeps_directory and not os.path.isdir(path):
             return
         with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:
-            for name in _content(directory) if keeps_directory else [os.path.basename(path)]:
+            for name in _list_content(directory) if keeps_directory else [os.path.basename(path)]:
                 remove_whole(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
 
 
-def _unused(path: str) -> str:
+def _unused_path(path: str) -> str:
     """Return ``path`` if it does not exist, and otherwise the first free path of ``PATH-2``, ``PATH-3`` and so on."""
     number, candidate = 1, path
     while os.path.lexists(candidate):
@@ -401,7 +401,7 @@ def _unused(path: str) -> str:
     return candidate
 
 
-def _unreadable(error: OSError) -> str:
+def _unreadable_message(error: OSError) -> str:
     """Return the message for a file that cannot be read."""
     return f"{error.filename} cannot be read: {error.strerror}."
 
@@ -414,14 +414,14 @@ def _unreadable(error: OSError) -> str:
 
 _V2_READS = frozenset({b"GET", b"QGET", b"SYNC"})
 _V2_METHODS = _V2_READS | {b"PUT", b"POST", b"DELETE"}
-_V2_ITS_OWN = re.compile(rb"/0/members/[0-9a-fA-F]{1,16}/attributes|/0/version\Z")
+_V2_INTERNAL_PATH = re.compile(rb"/0/members/[0-9a-fA-F]{1,16}/attributes|/0/version\Z")
 # etcd does not count hidden keys, such as the keys of a discovery service (/1/_etcd/registry).
 _HIDDEN = "_"
 _V2_HIDDEN = re.compile(rb"/1/_")
 # The fields of an InternalRaftRequest that etcd writes without a client's request: ID, v2 request, alarm (even reading
 # the alarms writes an entry), header, and information about versions and members.
-_ITS_OWN_FIELDS = frozenset({1, 2, 10, 100, 1300, 1301, 1302})
-_V2_ITS_TREE, _V2_AUTH_TREE = "0", "2"
+_INTERNAL_FIELDS = frozenset({1, 2, 10, 100, 1300, 1301, 1302})
+_V2_INTERNAL_TREE, _V2_AUTH_TREE = "0", "2"
 
 
 def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> ObservedData:
@@ -435,24 +435,24 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
         key = message(request, 3)
         if request[2] in _V2_READS or _V2_HIDDEN.match(key):
             reads = True
-        elif request[2] != b"PUT" or not _V2_ITS_OWN.match(key):
+        elif request[2] != b"PUT" or not _V2_INTERNAL_PATH.match(key):
             writes = True
     has_keys = bool(snapshot) and _has_v2_keys(snapshot)
     return dataclasses.replace(data, v2_index=last, v2_reads=reads, v2_writes=writes, v2_keys=has_keys)
 
 
-def _has_requests(wal: str) -> bool:
+def _has_client_requests(wal: str) -> bool:
     """Return whether the cluster was ever used: the WAL has more entries than a new single member writes by itself."""
     changes = 0
     for entry in map(fields, entries(segments(wal))):
         if number(entry.get(1)):
             changes += 1  # a membership change; the first change adds the member itself
-        elif not _is_its_own(fields(message(entry, 4))):
+        elif not _is_internal_request(fields(message(entry, 4))):
             return True
     return changes > 1
 
 
-def _is_its_own(request: Fields) -> bool:
+def _is_internal_request(request: Fields) -> bool:
     """Return whether etcd writes such a request by itself, for example to publish a member or the cluster version.
 
     Reads of the v2 API count too, because the health checks of etcd 3.4 write them to the WAL.
@@ -461,15 +461,15 @@ def _is_its_own(request: Fields) -> bool:
     if inner in _V2_READS:
         return True
     if inner in _V2_METHODS:
-        return inner == b"PUT" and _V2_ITS_OWN.match(message(request, 3)) is not None
-    if inner and not _is_its_own(fields(inner)):
+        return inner == b"PUT" and _V2_INTERNAL_PATH.match(message(request, 3)) is not None
+    if inner and not _is_internal_request(fields(inner)):
         return False
-    return not request.keys() - _ITS_OWN_FIELDS
+    return not request.keys() - _INTERNAL_FIELDS
 
 
 def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
     """Yield the raft index and fields of each v2 request after the index ``begin``, even if a v3 request wraps it."""
-    for entry in map(fields, filter(FORMER_API.search, entries(segments_after(wal, begin)))):
+    for entry in map(fields, filter(V2_REQUEST.search, entries(segments_after(wal, begin)))):
         index = number(entry.get(3))
         if index > begin and not number(entry.get(1)):
             request = fields(message(entry, 4))
@@ -484,13 +484,13 @@ def _has_v2_keys(path: str) -> bool:
 
     :raises DataError: the file is not a valid raft snapshot.
     """
-    root = store_of(path)
+    root = read_v2_store(path)
     try:
         for name, tree in _v2_children(root).items():
             keys = _v2_children(tree)
             if name == _V2_AUTH_TREE:
                 keys = {key: node for key, node in keys.items() if _v2_children(node)}
-            if name != _V2_ITS_TREE and keys:
+            if name != _V2_INTERNAL_TREE and keys:
                 return True
     except AttributeError as error:
         raise DataError(f"{path} is not a valid snapshot.") from error

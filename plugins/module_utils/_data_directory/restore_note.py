@@ -15,7 +15,7 @@ import typing as t
 from .._machine.owner_files import read_file
 
 RESTORED = "restored"  # the name of the file
-_MAX_RESTORED_BYTES = 1 << 20
+_MAX_NOTE_BYTES = 1 << 20
 _ID = re.compile(r"\w+", re.ASCII)
 
 
@@ -41,7 +41,7 @@ def restored(data_dir: str) -> Restored:
     restic tags.
     """
     with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
-        moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_RESTORED_BYTES).decode().splitlines()
+        moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_NOTE_BYTES).decode().splitlines()
         more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
         note = Restored(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
         has_end = [type(number) for number in note.end] == [int, int]

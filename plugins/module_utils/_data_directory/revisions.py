@@ -19,11 +19,11 @@ import typing as t
 from .bolt import Database
 
 _BUCKET = b"key"
-_MARKED = 18  # a tombstone's revision key has one more byte than other revision keys
+_TOMBSTONE_KEY_BYTES = 18  # a tombstone's revision key has one more byte than other revision keys
 _KEY, _VERSION, _VALUE, _LEASE = 0x0A, 0x20, 0x2A, 0x30  # protobuf tags: field number and wire type
-_BYTES = 2
+_LENGTH_DELIMITED = 2
 # How many revisions are sorted in memory at once, and how many are read back from a temporary file at once.
-_SORTED, _READ = 50_000, 500
+_REVISIONS_PER_SORT, _REVISIONS_PER_READ = 50_000, 500
 
 
 class KeyRevision(t.NamedTuple):
@@ -52,14 +52,16 @@ def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: i
     Entries without a key are skipped. A restore may write such an entry to raise the revision.
     """
     for name, data, position in database.entries(_BUCKET, since.to_bytes(8, "big") if since else b""):
-        key, version, lease, start, size = _decoded(data)
+        key, version, lease, start, size = _decode_key_value(data)
         if key and key.startswith(prefixes):
             revision, sub = int.from_bytes(name[:8], "big"), int.from_bytes(name[9:17], "big")
             stored = len(name) + len(data)
-            yield KeyRevision(key, revision, sub, len(name) == _MARKED, version, lease, position + start, size, stored)
+            yield KeyRevision(
+                key, revision, sub, len(name) == _TOMBSTONE_KEY_BYTES, version, lease, position + start, size, stored
+            )
 
 
-def _decoded(data: bytes) -> tuple[bytes, int, int, int, int]:
+def _decode_key_value(data: bytes) -> tuple[bytes, int, int, int, int]:
     """Decode a ``KeyValue`` message of etcd's API into key, version, lease, offset of the value and size of the value.
 
     This runs once for each write in the database, so it avoids the overhead of the general protobuf decoder.
@@ -85,7 +87,7 @@ def _decoded(data: bytes) -> tuple[bytes, int, int, int, int]:
             version = number
         elif tag == _LEASE:
             lease = number
-        if tag & 7 == _BYTES:
+        if tag & 7 == _LENGTH_DELIMITED:
             at += number
     return key, version, lease, start, size
 
@@ -96,18 +98,18 @@ def by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
     with contextlib.ExitStack() as stack:
         parts: list[t.Iterable[tuple[t.Any, ...]]] = []
         while True:
-            part = sorted(itertools.islice(remaining, _SORTED))
-            if len(part) < _SORTED:
+            part = sorted(itertools.islice(remaining, _REVISIONS_PER_SORT))
+            if len(part) < _REVISIONS_PER_SORT:
                 break
             file = stack.enter_context(tempfile.TemporaryFile())
-            blocks = (part[first : first + _READ] for first in range(0, len(part), _READ))
+            blocks = (part[first : first + _REVISIONS_PER_READ] for first in range(0, len(part), _REVISIONS_PER_READ))
             sizes = [file.write(marshal.dumps(block)) for block in blocks]
             file.seek(0)
-            parts.append(_read(file, sizes))
+            parts.append(_read_blocks(file, sizes))
         yield from map(KeyRevision._make, heapq.merge(*parts, part))
 
 
-def _read(file: t.IO[bytes], sizes: t.Iterable[int]) -> t.Iterator[tuple[t.Any, ...]]:
+def _read_blocks(file: t.IO[bytes], sizes: t.Iterable[int]) -> t.Iterator[tuple[t.Any, ...]]:
     """Yield the tuples in a temporary file that consists of marshalled blocks with these sizes in bytes."""
     for size in sizes:
         yield from marshal.loads(file.read(size))  # noqa: S302 - written above

@@ -29,21 +29,21 @@ from .wal_record import (
     STATE,
     Fields,
     crc32c,
+    decode_frame_length,
     encoded,
+    fast_crc32c,
     fields,
     frame,
-    long_crc32c,
     message,
     number,
-    sizes_of,
 )
 
-_HEAD = 512  # enough for all fields of a record except an entry's data
-_UNSYNCED = 16 << 20  # this much of the end of a WAL may not have reached the disk when the machine stopped
+_RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
+_MAX_UNSYNCED_BYTES = 16 << 20  # this much of the end of a WAL may not have reached the disk when the machine stopped
 
-_BLOCK = 1 << 20
+_BLOCK_BYTES = 1 << 20
 _LENGTH = struct.Struct("<Q")
-_TYPE = 9  # the record type follows the 8 bytes of the frame length and a protobuf tag
+_TYPE_OFFSET = 9  # the record type follows the 8 bytes of the frame length and a protobuf tag
 
 
 def segments(wal: str) -> list[str]:
@@ -89,7 +89,7 @@ def last_entry(wal: str, end: int | None = None) -> tuple[int, int]:
     """
     marks: list[tuple[int, int]] = []
     for segment in reversed(segments(wal)):
-        for record in _backwards(segment, end):
+        for record in _read_backwards(segment, end):
             if record.get(1) in (ENTRY, SNAPSHOT):
                 mark = fields(message(record, 3))
                 marks.append((number(mark.get(2)), number(mark.get(3 if record[1] == ENTRY else 1))))
@@ -106,7 +106,7 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     after ``index`` are searched.
     """
     after = segments_after(wal, index)
-    states = (record for segment in reversed(after) for record in _backwards(segment) if record.get(1) == STATE)
+    states = (record for segment in reversed(after) for record in _read_backwards(segment) if record.get(1) == STATE)
     committed = number(fields(message(next(states, {}), 3)).get(3))
     marks = (fields(message(record, 3)) for segment in after for record in frames(segment, SNAPSHOT))
     recorded = {(number(mark.get(2)), number(mark.get(1))) for mark in marks}
@@ -140,13 +140,13 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
 
     Only the last part of the file can be incomplete, so checksums are only verified there.
     """
-    starts = _starts(path)
+    starts = _frame_offsets(path)
     end, checksum, state = 0, 0, t.cast("Fields", {})
     with open(path, "rb", opener=open_pinned) as stream:
-        written = _read_record(stream, starts[-1], _HEAD)[1] if starts else 0
-        verified = bisect.bisect_right(starts, written - _UNSYNCED)
+        written = _read_record(stream, starts[-1], _RECORD_HEAD_BYTES)[1] if starts else 0
+        verified = bisect.bisect_right(starts, written - _MAX_UNSYNCED_BYTES)
         for start in reversed(starts[:verified]):
-            record, record_end = _read_record(stream, start, _HEAD)
+            record, record_end = _read_record(stream, start, _RECORD_HEAD_BYTES)
             if not end:
                 end, checksum = record_end, number(record.get(2))
             if record.get(1) == STATE:
@@ -155,7 +155,7 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
         for start in starts[verified:]:
             record, record_end = _read_record(stream, start)
             data = message(record, 3)
-            if record.get(1) != CHECKSUM and long_crc32c(data, checksum) != number(record.get(2)):
+            if record.get(1) != CHECKSUM and fast_crc32c(data, checksum) != number(record.get(2)):
                 break
             if record.get(1) == STATE:
                 state = fields(data)
@@ -166,11 +166,11 @@ def _end_of(path: str) -> tuple[int, int, Fields]:
 def frames(path: str, kind: int = 0) -> t.Iterator[Fields]:
     """Yield the decoded records of a WAL file, or only the records of the type ``kind``.
 
-    An incomplete last record is omitted. Only the first ``_HEAD`` bytes of each record are read.
+    An incomplete last record is omitted. Only the first ``_RECORD_HEAD_BYTES`` bytes of each record are read.
     """
     with open(path, "rb", opener=open_pinned) as stream:
-        for start in _starts(path, kind):
-            yield _read_record(stream, start, _HEAD)[0]
+        for start in _frame_offsets(path, kind):
+            yield _read_record(stream, start, _RECORD_HEAD_BYTES)[0]
 
 
 def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
@@ -178,22 +178,22 @@ def entries(files: t.Iterable[str]) -> t.Iterator[bytes]:
     return (message(record, 3) for path in files for record in frames(path, ENTRY))
 
 
-def _backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
+def _read_backwards(path: str, end: int | None = None) -> t.Iterator[Fields]:
     """Yield the records of a WAL file like ``frames``, but last first, and only those before the offset ``end``."""
-    starts = _starts(path)
+    starts = _frame_offsets(path)
     with open(path, "rb", opener=open_pinned) as stream:
         for start in reversed(starts if end is None else starts[: bisect.bisect_left(starts, end)]):
-            yield _read_record(stream, start, _HEAD)[0]
+            yield _read_record(stream, start, _RECORD_HEAD_BYTES)[0]
 
 
 def _read_record(stream: t.BinaryIO, start: int, most: int | None = None) -> tuple[Fields, int]:
     """Decode at most ``most`` bytes of the record at the offset ``start``. Return its fields and its end offset."""
     stream.seek(start)
-    size, padding = sizes_of(int.from_bytes(stream.read(8), "little"))
+    size, padding = decode_frame_length(int.from_bytes(stream.read(8), "little"))
     return fields(stream.read(size if most is None else min(size, most))), start + 8 + size + padding
 
 
-def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
+def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:
     """Return the offset of each complete frame in a WAL file, or only of the frames with records of the type ``kind``.
 
     A file may have a million frames, so the records are not decoded.
@@ -203,17 +203,17 @@ def _starts(path: str, kind: int = 0) -> t.Sequence[int]:
         whole = os.fstat(stream.fileno()).st_size
         at = begin = 0
         block = b""
-        while at + _TYPE < whole:
-            if at + _TYPE >= begin + len(block):
+        while at + _TYPE_OFFSET < whole:
+            if at + _TYPE_OFFSET >= begin + len(block):
                 stream.seek(at)
-                begin, block = at, stream.read(_BLOCK)
-                if len(block) <= _TYPE:
+                begin, block = at, stream.read(_BLOCK_BYTES)
+                if len(block) <= _TYPE_OFFSET:
                     break  # the file was truncated in the meantime
-            size, padding = sizes_of(_LENGTH.unpack_from(block, at - begin)[0])
+            size, padding = decode_frame_length(_LENGTH.unpack_from(block, at - begin)[0])
             end = at + 8 + size + padding
             if not size or end > whole:
                 break
-            if not kind or block[at - begin + _TYPE] == kind:
+            if not kind or block[at - begin + _TYPE_OFFSET] == kind:
                 starts.append(at)
             at = end
     return starts

@@ -24,7 +24,7 @@ METADATA, ENTRY, STATE, CHECKSUM, SNAPSHOT = 1, 2, 3, 4, 5
 Fields = t.Dict[int, t.Union[int, bytes]]
 
 
-def sizes_of(length: int) -> tuple[int, int]:
+def decode_frame_length(length: int) -> tuple[int, int]:
     """Return the size of a record and the size of its padding in bytes, given the length field of its frame."""
     return length & ((1 << 56) - 1), (length >> 56) & 7 if length >> 63 else 0
 
@@ -46,13 +46,13 @@ def encoded(message: t.Mapping[int, int | bytes]) -> bytes:
     parts = []
     for field, value in message.items():
         if isinstance(value, int):
-            parts.append(_varint_of(field << 3) + _varint_of(value))
+            parts.append(_encode_varint(field << 3) + _encode_varint(value))
         else:
-            parts.append(_varint_of(field << 3 | 2) + _varint_of(len(value)) + value)
+            parts.append(_encode_varint(field << 3 | 2) + _encode_varint(len(value)) + value)
     return b"".join(parts)
 
 
-def bridge(before: int, after: int) -> bytes:
+def filler_frame(before: int, after: int) -> bytes:
     """Build a filler frame that changes the running checksum from ``before`` to ``after``.
 
     The filler joins two parts of a WAL whose original records in between were removed. It holds an entry without an
@@ -61,8 +61,8 @@ def bridge(before: int, after: int) -> bytes:
     text = encoded({1: 0, 2: 0, 3: 0, 4: bytes(4)})[:-4]
     state = after ^ 0xFFFFFFFF
     for _byte in range(4):
-        index = _reverse()[state >> 24]
-        state = ((state ^ _CRC[index]) << 8 & 0xFFFFFFFF) | index
+        index = _reverse_crc_table()[state >> 24]
+        state = ((state ^ _CRC_TABLE[index]) << 8 & 0xFFFFFFFF) | index
     chosen = state ^ crc32c(text, before) ^ 0xFFFFFFFF
     return frame(ENTRY, text + chosen.to_bytes(4, "little"), before)
 
@@ -79,11 +79,11 @@ def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
     """Yield the field number and value of each varint and byte string in a protobuf message, including repetitions."""
     at, end = 0, len(data)
     while at < end:
-        tag, at = (data[at], at + 1) if data[at] < 0x80 else _varint(data, at)
+        tag, at = (data[at], at + 1) if data[at] < 0x80 else _decode_varint(data, at)
         kind = tag & 7
         if kind in (0, 2):
             # Most varints have one byte, and a long WAL has millions of them, so avoid the call.
-            value, at = (data[at], at + 1) if at < end and data[at] < 0x80 else _varint(data, at)
+            value, at = (data[at], at + 1) if at < end and data[at] < 0x80 else _decode_varint(data, at)
             if kind == 0:
                 yield tag >> 3, value
             else:
@@ -93,7 +93,7 @@ def parts(data: bytes) -> t.Iterator[tuple[int, int | bytes]]:
             at += {1: 8, 5: 4}.get(kind, end)
 
 
-def _varint(data: bytes, at: int) -> tuple[int, int]:
+def _decode_varint(data: bytes, at: int) -> tuple[int, int]:
     """Decode the varint at the offset ``at``. Return its value and the offset after it."""
     value = shift = 0
     for byte in data[at : at + 10]:
@@ -116,7 +116,7 @@ def message(values: Fields, field: int) -> bytes:
     return value if isinstance(value, bytes) else b""
 
 
-def _varint_of(value: int) -> bytes:
+def _encode_varint(value: int) -> bytes:
     """Encode an integer as a protobuf varint."""
     written = bytearray()
     while value > 0x7F:
@@ -125,7 +125,7 @@ def _varint_of(value: int) -> bytes:
     return bytes([*written, value])
 
 
-def _table() -> t.Iterator[int]:
+def _build_crc_table() -> t.Iterator[int]:
     """Yield the 256 values of the CRC-32C lookup table."""
     for byte in range(256):
         value = byte
@@ -134,29 +134,33 @@ def _table() -> t.Iterator[int]:
         yield value
 
 
-_CRC = tuple(_table())
+_CRC_TABLE = tuple(_build_crc_table())
 
 
 def crc32c(data: bytes, before: int) -> int:
     """Return the CRC-32C of ``data``, continuing from the checksum ``before``."""
     value = before ^ 0xFFFFFFFF
     for byte in data:
-        value = (value >> 8) ^ _CRC[(value ^ byte) & 0xFF]
+        value = (value >> 8) ^ _CRC_TABLE[(value ^ byte) & 0xFF]
     return value ^ 0xFFFFFFFF
 
 
 @functools.lru_cache(maxsize=None)
-def _pairs() -> t.Sequence[int]:
+def _two_byte_crc_table() -> t.Sequence[int]:
     """Build the CRC-32C lookup table that processes two bytes per step."""
     return array.array(
         "L",
-        ((_CRC[byte] >> 8) ^ _CRC[(_CRC[byte] ^ next_byte) & 0xFF] for next_byte in range(256) for byte in range(256)),
+        (
+            (_CRC_TABLE[byte] >> 8) ^ _CRC_TABLE[(_CRC_TABLE[byte] ^ next_byte) & 0xFF]
+            for next_byte in range(256)
+            for byte in range(256)
+        ),
     )
 
 
-def long_crc32c(data: bytes, before: int) -> int:
+def fast_crc32c(data: bytes, before: int) -> int:
     """Return the same checksum as ``crc32c`` in half the time. The first call has to build a larger lookup table."""
-    pairs, value = _pairs(), before ^ 0xFFFFFFFF
+    pairs, value = _two_byte_crc_table(), before ^ 0xFFFFFFFF
     words = array.array("H", data[: len(data) & ~1])
     if sys.byteorder == "big":
         words.byteswap()
@@ -166,6 +170,6 @@ def long_crc32c(data: bytes, before: int) -> int:
 
 
 @functools.lru_cache(maxsize=None)
-def _reverse() -> t.Mapping[int, int]:
+def _reverse_crc_table() -> t.Mapping[int, int]:
     """Map the highest byte of each value in the CRC-32C table, which is unique, to the index of that value."""
-    return {value >> 24: index for index, value in enumerate(_CRC)}
+    return {value >> 24: index for index, value in enumerate(_CRC_TABLE)}

@@ -24,24 +24,24 @@ from .wal_record import (
     METADATA,
     SNAPSHOT,
     Fields,
-    bridge,
     crc32c,
+    decode_frame_length,
     encoded,
+    fast_crc32c,
     fields,
-    long_crc32c,
+    filler_frame,
     message,
     number,
-    sizes_of,
 )
 from .wal_record import frame as record
 
-_MOST = 1 << 18  # how much is read at once, unless a single record is longer
-_LONGEST = 1 << 30  # a length field with a higher value is not valid
-_HEAD = 512  # enough for all fields of a record except an entry's data
+_READ_BLOCK_BYTES = 1 << 18  # how much is read at once, unless a single record is longer
+_MAX_RECORD_BYTES = 1 << 30  # a length field with a higher value is not valid
+_RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
 _LENGTH = struct.Struct("<Q")
 _SEGMENT = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.wal\Z")
-FORMER_API = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a v2 request
-_RAFT = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.snap\Z")
+V2_REQUEST = re.compile(rb"\x12.(?:PUT|POST|GET|QGET|DELETE|SYNC)\x1a")  # method and path of a v2 request
+_RAFT_SNAPSHOT_NAME = re.compile(r"[0-9a-f]{16}-([0-9a-f]{16})\.snap\Z")
 
 
 class Gap(Exception):
@@ -61,7 +61,7 @@ class Position(t.NamedTuple):
 
 
 @dataclasses.dataclass(frozen=True)
-class Growth:
+class NewRecords:
     """Newly read WAL records, which end at ``position``.
 
     Raft snapshot records are replaced with fillers, because etcd would look for the snapshot files during a replay.
@@ -91,9 +91,9 @@ def segment_names(log: str) -> list[str]:
     return sorted(name for name in os.listdir(log) if _SEGMENT.match(name))
 
 
-def raft_snapshot(directory: str) -> tuple[str, int]:
+def newest_raft_snapshot(directory: str) -> tuple[str, int]:
     """Return the file name and index of the newest raft snapshot in a directory, or ``("", 0)`` if there is none."""
-    matches = filter(None, map(_RAFT.match, os.listdir(directory)))
+    matches = filter(None, map(_RAFT_SNAPSHOT_NAME.match, os.listdir(directory)))
     return max(
         ((match.group(), int(match.group(1), 16)) for match in matches), key=lambda file: file[1], default=("", 0)
     )
@@ -101,13 +101,13 @@ def raft_snapshot(directory: str) -> tuple[str, int]:
 
 def is_raft_snapshot_name(name: str) -> bool:
     """Return whether ``name`` has the form of a raft snapshot's file name."""
-    return _RAFT.match(name) is not None
+    return _RAFT_SNAPSHOT_NAME.match(name) is not None
 
 
 def is_whole_raft_snapshot(data: bytes) -> bool:
     """Return whether ``data`` is a completely written raft snapshot file, by verifying its checksum."""
     snapshot = fields(data)
-    return 2 in snapshot and long_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
+    return 2 in snapshot and fast_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
 
 
 def beginning(log: str, index: int) -> tuple[Position, bytes]:
@@ -120,7 +120,7 @@ def beginning(log: str, index: int) -> tuple[Position, bytes]:
     if not names:
         raise Gap(f"{log} does not reach back to index {index}")
     with open_file(os.path.join(log, names[-1])) as stream:
-        first = _frames(stream.read(_HEAD))[:2]
+        first = _frames(stream.read(_RECORD_HEAD_BYTES))[:2]
     if [frame.kind for frame in first] != [CHECKSUM, METADATA]:
         raise Gap(f"{names[-1]} is not a WAL file")
     return Position(names[-1], 0, 0, first[0].checksum), first[1].data
@@ -138,7 +138,7 @@ def is_valid(log: str, position: Position) -> bool:
     return not position.end or last == [(position.end - position.start, position.checksum)]
 
 
-def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
+def read_new_records(log: str, position: Position, reached: int, raft: int) -> NewRecords:
     """Read the next block of complete records after ``position`` from the WAL directory ``log``.
 
     The result has no records if there are no new ones.
@@ -152,41 +152,45 @@ def grown(log: str, position: Position, reached: int, raft: int) -> Growth:
     following = [name for name in segment_names(log) if name > position.segment]
     try:
         with open_file(os.path.join(log, position.segment), buffering=0) as stream:
-            block = _steady(stream, position.end)
+            block = _read_until_stable(stream, position.end)
     except FileNotFoundError:
         raise Gap(f"{position.segment} was deleted") from None
-    frames = _whole(block, position.checksum)
+    frames = _written_frames(block, position.checksum)
     if frames:
         if not position.end and (frames[0].kind, frames[0].checksum) != (CHECKSUM, position.checksum):
             raise Gap(f"{position.segment} does not continue the WAL")
-        return _growth(block, frames, position, reached, raft)
+        return _build_new_records(block, frames, position, reached, raft)
     if not following:
-        return Growth(b"", position)
+        return NewRecords(b"", position)
     if any(block[:8]):
         raise Gap(f"{position.segment} ends with a damaged record")
-    return grown(log, Position(following[0], 0, 0, position.checksum), reached, raft)
+    return read_new_records(log, Position(following[0], 0, 0, position.checksum), reached, raft)
 
 
-def _steady(stream: t.BinaryIO, start: int) -> bytes:
-    """Repeat ``_read`` until two reads return the same bytes, and return those bytes.
+def _read_until_stable(stream: t.BinaryIO, start: int) -> bytes:
+    """Repeat ``_read_block`` until two reads return the same bytes, and return those bytes.
 
     A read during a write could otherwise return newer bytes after a part that is still missing.
     """
-    block, before = _read(stream, start), None
+    block, before = _read_block(stream, start), None
     while block != before:
-        block, before = _read(stream, start), block
+        block, before = _read_block(stream, start), block
     return block
 
 
-def _read(stream: t.BinaryIO, start: int) -> bytes:
+def _read_block(stream: t.BinaryIO, start: int) -> bytes:
     """Read a block at the offset ``start`` that contains at least the first record there.
 
     If no record starts there, return only the length field, to avoid reading the preallocated zeros.
     """
     stream.seek(start)
     head = stream.read(_LENGTH.size)
-    size, padding = sizes_of(_LENGTH.unpack(head)[0]) if len(head) == _LENGTH.size else (0, 0)
-    return head + stream.read(max(size + padding + _LENGTH.size, _MOST)) if 0 < size < _LONGEST else head
+    size, padding = decode_frame_length(_LENGTH.unpack(head)[0]) if len(head) == _LENGTH.size else (0, 0)
+    return (
+        head + stream.read(max(size + padding + _LENGTH.size, _READ_BLOCK_BYTES))
+        if 0 < size < _MAX_RECORD_BYTES
+        else head
+    )
 
 
 def _frames(block: bytes) -> list[_Frame]:
@@ -194,11 +198,11 @@ def _frames(block: bytes) -> list[_Frame]:
     frames = []
     start = 0
     while start + 8 <= len(block):
-        size, padding = sizes_of(_LENGTH.unpack_from(block, start)[0])
+        size, padding = decode_frame_length(_LENGTH.unpack_from(block, start)[0])
         end = start + 8 + size + padding
         if not size or end > len(block):
             break
-        record = fields(block[start + 8 : start + 8 + min(size, _HEAD)])
+        record = fields(block[start + 8 : start + 8 + min(size, _RECORD_HEAD_BYTES)])
         frames.append(_Frame(start, end, number(record.get(1)), number(record.get(2)), message(record, 3)))
         start = end
     return frames
@@ -212,7 +216,9 @@ def entries(records: bytes) -> t.Iterator[tuple[int, int]]:
             yield number(entry.get(3)), number(entry.get(2))
 
 
-def adapted(records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fields], bool] | None = None) -> bytes:
+def adapt_for_replay(
+    records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fields], bool] | None = None
+) -> bytes:
     """Rewrite WAL records so that any etcd version can apply them, under any member ID.
 
     Metadata records and v2 requests are replaced with empty entries, and the checksums stay valid. etcd 3.7 exits at a
@@ -223,22 +229,22 @@ def adapted(records: bytes, before: int, metadata: bytes, keeps: t.Callable[[Fie
     :param keeps: called with the fields of every entry. If it returns false, that entry is emptied too.
     """
     parts, begin = [], 0
-    has_former = FORMER_API.search(records) is not None
+    has_former = V2_REQUEST.search(records) is not None
     for frame in _frames(records) if keeps or metadata in records or has_former else ():
         entry = fields(frame.data) if frame.kind == ENTRY else {}
-        if entry and keeps and frame.end - frame.start > _HEAD:
+        if entry and keeps and frame.end - frame.start > _RECORD_HEAD_BYTES:
             entry = fields(message(fields(records[frame.start + 8 : frame.end]), 3))
         is_former = has_former and not entry.get(1) and 2 in fields(message(entry, 4))
         if is_former or frame.kind == METADATA or (entry and keeps and not keeps(entry)):
             empty = encoded({1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))})  # etcd skips it if the index is 0
             parts += [records[begin : frame.start], record(ENTRY, empty, before)]
-            parts.append(bridge(crc32c(empty, before), frame.checksum))
+            parts.append(filler_frame(crc32c(empty, before), frame.checksum))
             begin = frame.end
         before = frame.checksum
     return b"".join([*parts, records[begin:]])
 
 
-def _whole(block: bytes, before: int) -> list[_Frame]:
+def _written_frames(block: bytes, before: int) -> list[_Frame]:
     """Parse the completely written records in a block, which follows a record with the checksum ``before``.
 
     etcd may still be writing the last record, so its checksum is verified unless another record follows.
@@ -251,13 +257,15 @@ def _whole(block: bytes, before: int) -> list[_Frame]:
         return frames
     data = message(fields(block[last.start + 8 : last.end]), 3)
     previous = frames[-2].checksum if len(frames) > 1 else before
-    return frames if long_crc32c(data, previous) == last.checksum else frames[:-1]
+    return frames if fast_crc32c(data, previous) == last.checksum else frames[:-1]
 
 
-def _growth(block: bytes, frames: t.Sequence[_Frame], position: Position, reached: int, raft: int) -> Growth:
-    """Build the ``Growth`` for the frames in a block that was read at ``position``.
+def _build_new_records(
+    block: bytes, frames: t.Sequence[_Frame], position: Position, reached: int, raft: int
+) -> NewRecords:
+    """Build the ``NewRecords`` for the frames in a block that was read at ``position``.
 
-    See ``grown`` for the parameters.
+    See ``read_new_records`` for the parameters.
 
     :raises Gap: entries are missing, or the member received a snapshot from its leader.
     """
@@ -269,7 +277,7 @@ def _growth(block: bytes, frames: t.Sequence[_Frame], position: Position, reache
             index = number(fields(frame.data).get(1))
             if index > last:
                 raise Gap(f"the member received a snapshot with the index {index} from its leader")
-            parts += [block[begin : frame.start], bridge(before, frame.checksum)]
+            parts += [block[begin : frame.start], filler_frame(before, frame.checksum)]
             begin = frame.end
         elif frame.kind == ENTRY:
             entry = fields(frame.data)
@@ -281,4 +289,4 @@ def _growth(block: bytes, frames: t.Sequence[_Frame], position: Position, reache
     end = frames[-1]
     parts.append(block[begin : end.end])
     reached_position = Position(position.segment, position.end + end.start, position.end + end.end, end.checksum)
-    return Growth(b"".join(parts), reached_position, first, last if first else 0, term)
+    return NewRecords(b"".join(parts), reached_position, first, last if first else 0, term)

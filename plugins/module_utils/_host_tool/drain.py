@@ -46,11 +46,11 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
         if os.path.exists(os.path.join(directory, launcher.OPTIONS))
     )
     if options.back:
-        return max((_change(instance, "back", options.wait) for instance in instances), default=0)
+        return max((_change_member(instance, "back", options.wait) for instance in instances), default=0)
     if is_unit:
         _wait_for_earlier_units(config_dir)
     for number, instance in enumerate(instances):
-        status = _change(instance, "away", options.wait)
+        status = _change_member(instance, "away", options.wait)
         if status:
             _start_again(instances[: number + (status == _EXIT_INTERRUPTED)], options.wait)
             return status
@@ -105,7 +105,7 @@ def _wait_for_earlier_units(config_dir: str) -> None:
         time.sleep(_POLL_SECONDS)
 
 
-def _change(config_dir: str, state: str, wait_seconds: float) -> int:
+def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:
     """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status."""
     try:
         outcome = change_state(config_dir, state, wait_seconds)
@@ -121,7 +121,7 @@ def _change(config_dir: str, state: str, wait_seconds: float) -> int:
 def _start_again(stopped: t.Iterable[str], wait_seconds: float) -> None:
     """Start the drained members with these configuration directories. Failures are only printed."""
     for config_dir in stopped:
-        _change(config_dir, "back", wait_seconds)
+        _change_member(config_dir, "back", wait_seconds)
 
 
 def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:

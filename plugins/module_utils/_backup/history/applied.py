@@ -46,7 +46,8 @@ class Access:
         about = {entry.key: entry.value for entry in database.entries(b"auth")}
         users = {entry.key: frozenset(_repeated(entry.value, 3)) for entry in database.entries(b"authUsers")}
         roles = {
-            entry.key: frozenset(map(_range_of, _repeated(entry.value, 2))) for entry in database.entries(b"authRoles")
+            entry.key: frozenset(map(_permission_range, _repeated(entry.value, 2)))
+            for entry in database.entries(b"authRoles")
         }
         revision = int.from_bytes(about.get(b"authRevision", b""), "big")
         return cls(about.get(b"authEnabled") == b"\x01", revision or 1, users, roles)
@@ -104,7 +105,7 @@ class Access:
 
     def grant_permission(self, asked: Fields) -> bool:
         """Add a key range to a role. Return false if the role does not exist or the range is not valid."""
-        role, keys = message(asked, 1), _range_of(message(asked, 2))
+        role, keys = message(asked, 1), _permission_range(message(asked, 2))
         first, end = keys
         is_valid = bool(first) and (end in (b"", b"\0") or end > first)
         if role not in self.roles or not (is_valid or self.any_range):
@@ -149,7 +150,7 @@ def _repeated(data: bytes, field: int) -> t.Iterator[bytes]:
     return (value for of, value in parts(data) if of == field and isinstance(value, bytes))
 
 
-def _range_of(permission: bytes) -> tuple[bytes, bytes]:
+def _permission_range(permission: bytes) -> tuple[bytes, bytes]:
     """Return the key and the range end of an encoded ``Permission`` message."""
     keys = fields(permission)
     return message(keys, 2), message(keys, 3)
@@ -220,12 +221,12 @@ class State(t.NamedTuple):
         return self.access.apply(request) if request.field else self.membership.apply(request)
 
 
-def is_decided(request: Request) -> bool:
-    """Return whether ``done_by`` covers this request, because it changes authentication or membership."""
+def is_simulated(request: Request) -> bool:
+    """Return whether ``find_applied`` covers this request, because it changes authentication or membership."""
     return request.field in _CHANGES or not request.field
 
 
-def done_by(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
+def find_applied(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
     """Find the authentication and membership requests that etcd has applied.
 
     Map their raft indexes to the certainty.
@@ -233,7 +234,7 @@ def done_by(requests: t.Iterable[Request], before: State, after: State) -> dict[
     A request that was certainly rejected is omitted. If the simulation does not lead from the state ``before`` to the
     state ``after``, all requests for the part that differs are included as uncertain (``False``).
     """
-    own = [request for request in requests if is_decided(request)]
+    own = [request for request in requests if is_simulated(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]
     states[1].access.any_range = True
     found = {state.access.any_range: [state.apply(request) for request in own] for state in states}

@@ -23,14 +23,14 @@ from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
 from .requests import REVOKE, Outcome, Request, Write, outcome
 
-_MOST = 1000  # how many changes of one write are compared with a request
-NAMED = 100  # how many changes of one write are shown
-_NEAR = 10_000  # most keys change again within this many revisions
+_MAX_COMPARED_CHANGES = 1000  # how many changes of one write are compared with a request
+MAX_SHOWN_CHANGES = 100  # how many changes of one write are shown
+_RECENT_REVISIONS = 10_000  # most keys change again within this many revisions
 
 Made = t.Tuple[Write, t.Tuple[Request, ...]]
 _NONE = Write(0, ())
 _NOTHING = Outcome(made=False, silent=True)
-_LATE = 6  # how many consecutive writes may be ambiguous between an earlier and a later request
+_MAX_AMBIGUOUS_WRITES = 6  # how many consecutive writes may be ambiguous between an earlier and a later request
 
 
 def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
@@ -43,11 +43,11 @@ def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.I
         own: list[KeyRevision] = []
         total, lowest, highest = 0, b"", b""
         for change in of_write:
-            if len(first) < _MOST:
+            if len(first) < _MAX_COMPARED_CHANGES:
                 first.append(change)
             if change.key.startswith(prefixes):
                 total += 1
-                if len(own) < NAMED:
+                if len(own) < MAX_SHOWN_CHANGES:
                     own.append(change)
                 lowest = min(lowest, change.key) if total > 1 else change.key
                 highest = max(highest, change.key)
@@ -55,7 +55,7 @@ def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.I
         yield Write(revision, first, own, total, lowest[: next(differ, len(lowest))])
 
 
-def before(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevision, KeyRevision]:
+def previous_revisions(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevision, KeyRevision]:
     """Map each change to the previous revision of its key, if the key existed and the database still has that revision.
 
     Most previous revisions are recent, so the search starts near the changes and only goes further back if needed.
@@ -64,7 +64,7 @@ def before(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevi
     keys = {change.key for change in wanted}
     first = min((change.revision for change in wanted), default=0)
     former: dict[KeyRevision, KeyRevision] = {}
-    for since in (first - _NEAR, first - 20 * _NEAR, 0):
+    for since in (first - _RECENT_REVISIONS, first - 20 * _RECENT_REVISIONS, 0):
         if len(former) == len(wanted):
             break
         last: dict[bytes, KeyRevision] = {}
@@ -76,7 +76,7 @@ def before(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevi
     return former
 
 
-def joined(
+def match_writes(
     requests: t.Iterable[Request],
     all_writes: t.Iterable[Write],
     leases: dict[bytes, int],
@@ -108,10 +108,10 @@ def joined(
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:
         """Yield and drop the pending writes before the number ``end``, each with its possible requests."""
-        makers = _makers(steps, possible)
+        makers = _possible_requests(steps, possible)
         for number in range(min(ahead), end):
             write = ahead.pop(number)
-            keep_leases(leases, write.changes)
+            update_leases(leases, write.changes)
             yield write, tuple(makers.get(number, ()))
 
     for request in requests:
@@ -120,11 +120,11 @@ def joined(
         if not possible or set(outcomes.values()) == {_NOTHING}:
             continue  # etcd rejected the request, or it certainly changed nothing
         last = max(possible)
-        ends = {end for end in possible if end >= last - _LATE}
+        ends = {end for end in possible if end >= last - _MAX_AMBIGUOUS_WRITES}
         steps.append(_Step(request, outcomes))
         if last not in ahead:
             ahead[last] = next(source)
-        if len(ends) == 1 or len(ahead) > 2 * _LATE:
+        if len(ends) == 1 or len(ahead) > 2 * _MAX_AMBIGUOUS_WRITES:
             yield from made_before(min(ends), ends)
             steps = [step for step in steps if max(step.outcomes) >= min(ends)]
     yield from made_before(max(ends), {max(ends)})
@@ -139,7 +139,7 @@ class _Step(t.NamedTuple):
     outcomes: dict[int, Outcome]
 
 
-def _makers(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list[Request]]:
+def _possible_requests(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list[Request]]:
     """Map the number of each write to the requests that can have made it.
 
     Only interpretations count in which the total number of writes after the last step is in ``ends``.
@@ -157,7 +157,7 @@ def _makers(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list
     return found
 
 
-def keep_leases(leases: dict[bytes, int], changes: t.Iterable[KeyRevision]) -> None:
+def update_leases(leases: dict[bytes, int], changes: t.Iterable[KeyRevision]) -> None:
     """Update the mapping from key to lease ID with these changes, in place. Keys without a lease are removed."""
     for change in changes:
         if change.lease:

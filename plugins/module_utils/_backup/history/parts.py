@@ -10,13 +10,13 @@ import contextlib
 import functools
 import typing as t
 
-from ..point_in_time import Replay, choose, choose_whole
+from ..point_in_time import Replay, choose_intact_replay, choose_replay
 from ..snapshot.files import Snapshot, SnapshotError
 from ..wal_archive.pieces import Chain, read_content, restorable
 from ..wal_archive.stored import Kept, state_by
 
-_content_of = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
-_BEHIND = 10.0  # the WAL archives of different hosts may be read this far apart
+_read_cached_content = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
+_MAX_READ_LAG_SECONDS = 10.0  # the WAL archives of different hosts may be read this far apart
 
 Span = t.Tuple[float, float]
 
@@ -53,7 +53,7 @@ def parts_of(
             continue
         if begin > reached:
             gaps.append((reached, begin))
-        found.append(Part(replay, _begun(chain)))
+        found.append(Part(replay, _first_read_time(chain)))
         reached = -end
     return found, [(begin, end) for begin, end in gaps if end - begin >= 1]
 
@@ -62,7 +62,7 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
     """Plan a chain's replay from the last intact snapshot before ``since`` to ``until``, or return ``None``."""
     first = None
     with contextlib.suppress(SnapshotError):
-        first = choose_whole([chain], taken, max(since, chain.pieces[0].until))
+        first = choose_intact_replay([chain], taken, max(since, chain.pieces[0].until))
     if first is None:
         return None
     bases = [first.base] if first.base.path else []
@@ -70,13 +70,13 @@ def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: floa
     for piece in chain.pieces:
         if piece.until >= until:
             with contextlib.suppress(SnapshotError):
-                return choose([chain], bases, piece.until)
-    return choose([chain], bases, None)
+                return choose_replay([chain], bases, piece.until)
+    return choose_replay([chain], bases, None)
 
 
-def _begun(chain: Chain) -> float:
+def _first_read_time(chain: Chain) -> float:
     """Return when the archiver first read this chain's WAL, or 0 if the first piece is gone or has no entries."""
-    moments = _content_of(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
+    moments = _read_cached_content(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
     return moments[0][0] if moments else 0.0
 
 
@@ -92,7 +92,7 @@ def extent(kept: Kept, since: float, until: float) -> dict[str, t.Any]:
     before ``until``. A position is a list of the number of cluster IDs, the raft term and the raft index.
     """
     seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
-    states = (state_by(kept.chains, moment) for moment in (until - _BEHIND, until))
+    states = (state_by(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
     before, reached = ([len(kept.ids), state.term, state.index] for state in states)
     return {"seconds": round(seconds), "before": before, "reached": max(before, reached)}
 
@@ -106,9 +106,9 @@ def seen_at(all_chains: t.Iterable[Chain], entry: str) -> float | None:
     cluster_id, _dash, number = entry.partition("-")
     index, found = int(number or 0), None  # an unknown entry is an empty string
     for chain in (chain for chain in all_chains if chain.cluster_id == cluster_id):
-        begun = _begun(chain)
+        begun = _first_read_time(chain)
         for piece in (piece for piece in chain.pieces if piece.last >= index):
-            content = _content_of(piece.path)
+            content = _read_cached_content(piece.path)
             if content.first > index:
                 break
             for moment in [moment for moment, last in content.moments if last >= index][:1]:

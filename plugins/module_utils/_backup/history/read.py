@@ -26,20 +26,30 @@ from ..._core.text import key_text
 from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
 from ..._data_directory.wal_record import Fields, number
-from ..._data_directory.wal_tail import adapted
+from ..._data_directory.wal_tail import adapt_for_replay
 from ..point_in_time import Replay
 from ..snapshot.binaries import Programs
 from ..snapshot.unprivileged import scratch_directory
-from ..wal_archive.pieces import Content, Piece, committed, raft_index
-from ..wal_archive.replay import applied, begin, lay_out
-from .applied import Access, Membership, State, done_by, is_decided
-from .join import Made, before, joined, keep_leases, writes
+from ..wal_archive.pieces import Content, Piece, committed_index, raft_index
+from ..wal_archive.replay import applied, begin, write_next_portion
+from .applied import Access, Membership, State, find_applied, is_simulated
+from .join import Made, match_writes, previous_revisions, update_leases, writes
 from .parts import Part
-from .requests import KEYS, OF_KEYS, PUBLISHED, Request, Write, compacted_before, described, named_in, request_of
+from .requests import (
+    KEY_FIELDS,
+    KEYS,
+    PUBLISHED,
+    Request,
+    Write,
+    compaction_revision,
+    decode_member_name,
+    describe_request,
+    request_of,
+)
 
 _REFUSED = re.compile(r'"ts":"([^".]+).*"failed to apply request".*?\bID:\s*(\d+)')
-_LOOK = 0.1  # the time between two reads of the WAL; a change is dated to the read before it
-_MOST_LOGGED = 100  # above this many equal messages in a second, etcd drops most of them
+_POLL_SECONDS = 0.1  # the time between two reads of the WAL; a change is dated to the read before it
+_MAX_MESSAGES_PER_SECOND = 100  # above this many equal messages in a second, etcd drops most of them
 
 
 @dataclasses.dataclass(frozen=True)
@@ -118,7 +128,7 @@ class Refusals(t.NamedTuple):
         """
         found = [match.groups() for match in map(_REFUSED.search, log) if match]
         most = max(collections.Counter(second for second, _id in found).values(), default=0)
-        return cls({int(refused) for _second, refused in found}, 2 * most < _MOST_LOGGED)
+        return cls({int(refused) for _second, refused in found}, 2 * most < _MAX_MESSAGES_PER_SECOND)
 
 
 class _Event(t.NamedTuple):
@@ -164,7 +174,7 @@ class _Portion:
         for moment, last in content.moments:
             exact = moment > self._begun and moment >= content.timed_from
             self._times.append(_Time(last, max(moment, content.timed_from), exact))
-        return adapted(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
+        return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
 
     def _keeps(self, entry: Fields) -> bool:
         """Record an entry's request and member name. Return false if it compacts revisions of this portion."""
@@ -175,9 +185,9 @@ class _Portion:
         if request is not None:
             self.requests.append(request)
         if request is None or request.field in (0, PUBLISHED):
-            member, name = named_in(entry)
+            member, name = decode_member_name(entry)
             self.names.update({member: name} if name else {})  # a later removal of the member has no name
-        return request is None or compacted_before(request) <= self._revision
+        return request is None or compaction_revision(request) <= self._revision
 
     def time_of(self, index: int) -> _Time:
         """Return when the WAL first reached a raft index, or the last known time if the index is later."""
@@ -217,17 +227,17 @@ class Reader:
             begin(replay.base.path, replay.raft, data_dir)
             path = os.path.join(data_dir, "member", "snap", "db")
             reached = self._skip(programs, replay, data_dir, max(raft_index(path), 0))
-            (index, revision), state, leases = self._begin(path)
+            (index, revision), state, leases = self._read_initial_state(path)
             while reached < replay.index and not self.is_full:
                 portion = _Portion(part, index, revision)
-                reached = lay_out(data_dir, replay.pieces, replay.index, portion.adapt)
+                reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.adapt)
                 with applied(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
                     refusals = Refusals.of(server.logged())
                 with contextlib.closing(Database(path)) as database:
-                    self._learn(portion.names)
-                    self._learn_names(database)
+                    self._record_names(portion.names)
+                    self._record_database_names(database)
                     before_it, state = state, State.of(database)
-                    done = done_by(portion.requests, before_it, state)
+                    done = find_applied(portion.requests, before_it, state)
                     events = self._events(portion.requests, refusals, done, database, revision, leases)
                     self._add(portion, events, database)
                     index, revision = database.applied()  # perhaps one more than etcd was asked for
@@ -235,17 +245,17 @@ class Reader:
 
     def _skip(self, programs: Programs, replay: Replay, data_dir: str, reached: int) -> int:
         """Replay the pieces from before the wanted time without reading their changes. Return the index reached."""
-        since = self._wanted.since - _LOOK - 1  # the names of pieces have whole seconds
+        since = self._wanted.since - _POLL_SECONDS - 1  # the names of pieces have whole seconds
         early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
         later = replay.pieces[len(early) :]
-        last = committed(early[-1], later) if early and later else 0
+        last = committed_index(early[-1], later) if early and later else 0
         while reached + 3 < last < replay.index:
-            reached = lay_out(data_dir, replay.pieces, replay.index, end=early[-1])
+            reached = write_next_portion(data_dir, replay.pieces, replay.index, end=early[-1])
             with applied(programs, data_dir, reached):
                 pass
         return reached
 
-    def _begin(self, path: str) -> tuple[tuple[int, int], State, dict[bytes, int]]:
+    def _read_initial_state(self, path: str) -> tuple[tuple[int, int], State, dict[bytes, int]]:
         """Read the starting state from the database at ``path``, which may not exist yet, and record the member names.
 
         Return the applied index and revision, the users, roles and members, and the lease of each key.
@@ -254,16 +264,16 @@ class Reader:
         if not os.path.exists(path):
             return (0, 0), State(Access(), Membership()), leases
         with contextlib.closing(Database(path)) as database:
-            self._learn_names(database)
-            keep_leases(leases, revisions(database))
+            self._record_database_names(database)
+            update_leases(leases, revisions(database))
             return database.applied(), State.of(database), leases
 
-    def _learn_names(self, database: Database) -> None:
+    def _record_database_names(self, database: Database) -> None:
         """Record the names of the members in a database."""
         members = {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
-        self._learn({member_id: about.get("name", "") for member_id, about in members.items()})
+        self._record_names({member_id: about.get("name", "") for member_id, about in members.items()})
 
-    def _learn(self, names: t.Mapping[str, str]) -> None:
+    def _record_names(self, names: t.Mapping[str, str]) -> None:
         """Record member names by ID, and by the last four digits of the ID, which is all that a request has."""
         for member_id, name in names.items():
             if name:
@@ -280,7 +290,7 @@ class Reader:
     ) -> t.Iterator[_Event]:
         """Return the events that the requests caused, in WAL order.
 
-        :param done: the result of ``done_by`` for these requests.
+        :param done: the result of ``find_applied`` for these requests.
         :param revision: the revision before the first request.
         """
         requests = [request for request in asked if request.id not in refusals.ids]
@@ -290,14 +300,14 @@ class Reader:
                 request.entry,
                 (request,),
                 None,
-                *described(request, self._names),
-                done.get(request.entry, refusals.complete or not compacted_before(request)),
+                *describe_request(request, self._names),
+                done.get(request.entry, refusals.complete or not compaction_revision(request)),
             )
             for request in requests
-            if request.field not in OF_KEYS and (request.entry in done or not is_decided(request))
+            if request.field not in KEY_FIELDS and (request.entry in done or not is_simulated(request))
         )
         return heapq.merge(
-            _of_keys(joined(requests, all_writes, leases, database.read, accepted=refusals.complete)),
+            _key_events(match_writes(requests, all_writes, leases, database.read, accepted=refusals.complete)),
             others,
             key=lambda event: event.entry,
         )
@@ -314,12 +324,12 @@ class Reader:
                 if not self.is_full:
                     picked.append((event, moment, revision))
         own = [change for event, _moment, _revision in picked if event.write for change in event.write.own]
-        former = before(database, own)
+        former = previous_revisions(database, own)
         for event, moment, at in picked:
             users = tuple(dict.fromkeys(request.by for request in event.requests))
             members = tuple(dict.fromkeys(self._names.get(by.member, by.member) for by in event.requests))
             first = min((portion.time_of(request.entry).moment for request in event.requests), default=moment.moment)
-            is_one = first > moment.moment - _LOOK
+            is_one = first > moment.moment - _POLL_SECONDS
             entry = f"{portion.cluster_id}-{event.entry}" if is_one else ""
             ended = bool(event.requests) and all(request.ends_lease for request in event.requests)
             exact = moment.exact and is_one
@@ -333,7 +343,7 @@ class Reader:
         wanted = self._wanted
         return (
             event.kind in wanted.kinds
-            and wanted.since - _LOOK <= moment.moment <= wanted.until
+            and wanted.since - _POLL_SECONDS <= moment.moment <= wanted.until
             and (event.write is None or event.write.total > 0)
             and (not wanted.user or any(wanted.user == request.by for request in event.requests))
         )
@@ -344,6 +354,7 @@ class Reader:
         """Return ``change`` with the key changes of a write. ``former`` maps each to the key's previous revision."""
 
         def value(of: KeyRevision | None) -> str | None:
+            """Return a revision's value as a string, or ``None`` if it has no value or values are not wanted."""
             if of is None or of.deleted or not self._wanted.values:
                 return None
             return database.read(of.position, of.size).decode("utf-8", "backslashreplace")
@@ -357,7 +368,7 @@ class Reader:
         return dataclasses.replace(change, prefix=key_text(write.prefix), count=write.total, key_changes=tuple(keys))
 
 
-def _of_keys(made: t.Iterable[Made]) -> t.Iterator[_Event]:
+def _key_events(made: t.Iterable[Made]) -> t.Iterator[_Event]:
     """Convert writes and their requests to events. A write without a request has the index of the previous event."""
     index = 0
     for write, requests in made:

@@ -26,7 +26,7 @@ KEYS, USERS, MEMBERS, ALARMS, COMPACTIONS = KINDS = ("keys", "users", "members",
 _PUT, _DELETE, _TXN, _COMPACTION, REVOKE, _ALARM, _HEADER = 4, 5, 6, 7, 9, 10, 100
 _GRANT_PERMISSION, _REVOKE_PERMISSION = 1203, 1204
 # The kind and the description of requests whose first two fields hold up to two names.
-_NAMED = {
+_DESCRIPTIONS = {
     1000: (USERS, "authentication turned on"),
     1011: (USERS, "authentication turned off"),
     1100: (USERS, "user {} added"),
@@ -41,10 +41,10 @@ _NAMED = {
 _PERMISSIONS = ("read", "write", "read and write")
 _ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
 _MEMBER_CHANGES = {0: "added", 1: "removed", 2: "has other peer URLs", 3: "added as a learner"}
-OF_KEYS = {_PUT, _DELETE, _TXN, REVOKE}
+KEY_FIELDS = {_PUT, _DELETE, _TXN, REVOKE}
 _BRANCHES = (2, 3)  # the fields of a transaction for success and failure
 PUBLISHED = 1301  # the request with which a member publishes its name
-_PUBLISHED_BEFORE = re.compile(rb"/0/members/([0-9a-f]+)/attributes\Z")  # the same as a v2 request, up to etcd 3.5
+_V2_PUBLISH_PATH = re.compile(rb"/0/members/([0-9a-f]+)/attributes\Z")  # the same as a v2 request, up to etcd 3.5
 _OP_PUT, _OP_DELETE, _OP_TXN = 2, 3, 4  # the fields of an operation in a branch
 
 
@@ -106,10 +106,10 @@ def request_of(entry: Fields) -> Request | None:
     return Request(index, number(about.get(1)), user, field, message(request, field))
 
 
-def named_in(entry: Fields) -> tuple[str, str]:
+def decode_member_name(entry: Fields) -> tuple[str, str]:
     """Return the ID and name of the member that an entry publishes or changes. Missing values are empty strings."""
     data = fields(message(entry, 4))
-    published, former = fields(message(data, PUBLISHED)), _PUBLISHED_BEFORE.match(message(data, 3))
+    published, former = fields(message(data, PUBLISHED)), _V2_PUBLISH_PATH.match(message(data, 3))
     if published:
         return format(number(published.get(1)), "x"), message(fields(message(published, 2)), 1).decode()
     if number(entry.get(1)) or former:
@@ -118,7 +118,7 @@ def named_in(entry: Fields) -> tuple[str, str]:
     return "", ""
 
 
-def compacted_before(request: Request) -> int:
+def compaction_revision(request: Request) -> int:
     """Return the revision up to which a request compacts the history, or 0 if it is not a compaction."""
     return number(fields(request.body).get(1)) if request.field == _COMPACTION else 0
 
@@ -222,16 +222,16 @@ def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable
 # --- Changes that concern no keys ---
 
 
-def described(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
+def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
     """Return the kind and a description of a request that changes no keys, or two empty strings if it is not reported.
 
     ``names`` are the member names by ID.
     """
     asked = fields(request.body)
     if request.field == 0:
-        return MEMBERS, _member_change(asked, names)
-    if request.field in _NAMED:
-        kind, text = _NAMED[request.field]
+        return MEMBERS, _describe_member_change(asked, names)
+    if request.field in _DESCRIPTIONS:
+        kind, text = _DESCRIPTIONS[request.field]
         return kind, text.format(*(key_text(message(asked, field)) for field in (1, 2)))
     if request.field == _GRANT_PERMISSION:
         permission = fields(message(asked, 2))
@@ -245,11 +245,11 @@ def described(request: Request, names: t.Mapping[str, str]) -> tuple[str, str]:
         done = "raised" if number(asked.get(1)) == 1 else "disarmed"
         return ALARMS, f"alarm {_ALARMS.get(number(asked.get(3)), 'of a member')} {done}, {names.get(member, member)}"
     if request.field == _COMPACTION:
-        return COMPACTIONS, f"history before revision {compacted_before(request):,} discarded"
+        return COMPACTIONS, f"history before revision {compaction_revision(request):,} discarded"
     return "", ""
 
 
-def _member_change(change: Fields, names: t.Mapping[str, str]) -> str:
+def _describe_member_change(change: Fields, names: t.Mapping[str, str]) -> str:
     """Describe a membership change for users, such as ``member etcd3 added as a learner``."""
     member = format(number(change.get(3)), "x")
     about = json.loads(message(change, 4) or b"{}")

@@ -30,12 +30,12 @@ from .files import DAMAGED, PARTIAL, SnapshotError
 from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
 
 _TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # the lines of a Go stack trace
-_REVISIONS = ("--bump-revision", "--mark-compacted")
+_REVISION_OPTIONS = ("--bump-revision", "--mark-compacted")
 _LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
-_PATIENCE = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
-_ENGINE_PATIENCE = 60.0  # a container engine answers much sooner, unless it hangs
-_UNUSED = 86400.0  # copied binaries that were not used for this long are removed
-_REPORTED = re.compile(r"etcd Version: (\S+)")
+_COMMAND_TIMEOUT_OPTION = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
+_ENGINE_STALL_SECONDS = 60.0  # a container engine answers much sooner, unless it hangs
+_MAX_UNUSED_SECONDS = 86400.0  # copied binaries that were not used for this long are removed
+_VERSION_LINE = re.compile(r"etcd Version: (\S+)")
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
 _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
@@ -98,16 +98,16 @@ class Programs:
 
         :raises SnapshotError: etcdctl printed no JSON.
         """
-        code, out, problem = self._run("etcdctl", _PATIENCE, "-w", "json", *words, endpoint=endpoint)
+        code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
         try:
             return json.loads(out)
         except ValueError:
-            raise SnapshotError(f"etcdctl {' '.join(words[:2])} failed: {reason_of(problem, code)}") from None
+            raise SnapshotError(f"etcdctl {' '.join(words[:2])} failed: {failure_reason(problem, code)}") from None
 
     @property
     def version(self) -> str:
         """The version that ``etcd --version`` reports, or an empty string if it reports none."""
-        match = _REPORTED.search(self._run_unprivileged("etcd", "--version")[1])
+        match = _VERSION_LINE.search(self._run_unprivileged("etcd", "--version")[1])
         return match.group(1) if match else ""
 
     def knows(self, value: str) -> bool:
@@ -122,7 +122,7 @@ class Programs:
         """
         code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint)
         if code:
-            raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {reason_of(problem, code)}")
+            raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {failure_reason(problem, code)}")
 
     def restore(self, path: str, data_dir: str, *options: str) -> None:
         """Create a data directory from a snapshot, and verify the snapshot's checksum.
@@ -145,14 +145,14 @@ class Programs:
                 call = (program, "snapshot", "restore", source.path, "--data-dir", os.path.join(target.path, "data"))
                 code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target))
                 if code and "unknown flag: --bump-revision" in problem:
-                    known = (option for option in options if not option.startswith(_REVISIONS))
+                    known = (option for option in options if not option.startswith(_REVISION_OPTIONS))
                     code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target))
             if not code:
                 os.rename(os.path.join(output, "data"), data_dir)
         if code and re.search("sha256|missing hash", problem):
             raise SnapshotError(DAMAGED.format(path))
         if code:
-            raise SnapshotError(f"{path} cannot be restored: {reason_of(problem, code)}")
+            raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")
 
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
         """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
@@ -218,13 +218,13 @@ def programs_of(config_dir: str) -> Programs:
         container = variables_in(os.path.join(config_dir, "container.env"))
         if not container.get("QUORUM_IMAGE_ID"):
             raise SnapshotError(f"{config_dir} has no installed instance. Run quorum.etcd.site first.")
-        release = copied_programs(container["QUORUM_IMAGE_ID"], config_dir)
+        release = copy_image_binaries(container["QUORUM_IMAGE_ID"], config_dir)
     connection = variables_in(os.path.join(config_dir, "etcdctl.env"))
     data_dir = variables_in(os.path.join(config_dir, "etcd.env")).get("ETCD_DATA_DIR", "")
     return Programs(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
 
 
-def scheduled_programs(path: str, config: t.Mapping[str, t.Any]) -> Programs:
+def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Programs:
     """Return the binaries for scheduled backups: the binaries that ``config`` names, or else those of the instance.
 
     ``config`` is the content of ``backup.json``, and ``path`` is its path.
@@ -239,7 +239,7 @@ def _login() -> dict[str, str]:
     return {name: os.environ[name] for name in _LOGIN if name in os.environ}
 
 
-def copied_programs(image: str, config_dir: str) -> str:
+def copy_image_binaries(image: str, config_dir: str) -> str:
     """Return the directory below ``config_dir`` with the etcd binaries of an image, copying them on first use.
 
     Copies from other images that were not used for a day are removed.
@@ -256,18 +256,18 @@ def copied_programs(image: str, config_dir: str) -> str:
         return _copy_outside_sandbox(directory, config_dir)
     os.makedirs(os.path.dirname(directory), mode=0o755, exist_ok=True)
     for engine in filter(shutil.which, ("podman", "docker")):
-        code, out = _engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
+        code, out = _run_engine(engine, "image", "inspect", "--format={{json .Config.Env}}", image)
         if code:
             continue
         paths = [variable[len("PATH=") :] for variable in json.loads(out) or () if variable.startswith("PATH=")] or [
             os.defpath
         ]
-        _code, container = _engine(engine, "create", "--entrypoint=etcd", image)
+        _code, container = _run_engine(engine, "create", "--entrypoint=etcd", image)
         temporary = tempfile.mkdtemp(prefix=PARTIAL, dir=os.path.dirname(directory))
         try:
             for name in ("etcd", "etcdctl", "etcdutl"):
                 for folder in paths[0].split(":"):
-                    if not _engine(engine, "cp", f"{container}:{folder}/{name}", temporary)[0]:
+                    if not _run_engine(engine, "cp", f"{container}:{folder}/{name}", temporary)[0]:
                         break
             if {"etcd", "etcdctl"} <= set(os.listdir(temporary)):
                 _make_root_owned(temporary)
@@ -276,7 +276,7 @@ def copied_programs(image: str, config_dir: str) -> str:
                 return directory
         finally:
             shutil.rmtree(temporary, ignore_errors=True)
-            _engine(engine, "rm", container)
+            _run_engine(engine, "rm", container)
     raise SnapshotError(f"The image {image} with etcd and etcdctl is not on this host.")
 
 
@@ -323,20 +323,20 @@ def _make_root_owned(directory: str) -> None:
 def _remove_unused(directory: str) -> None:
     """Remove the copies of binaries that were not used for a day, such as the copies from before an upgrade."""
     for copy in os.scandir(directory):
-        if time.time() - copy.stat().st_mtime > _UNUSED:
+        if time.time() - copy.stat().st_mtime > _MAX_UNUSED_SECONDS:
             shutil.rmtree(copy.path, ignore_errors=True)
 
 
-def _engine(name: str, *words: str) -> tuple[int, str]:
+def _run_engine(name: str, *words: str) -> tuple[int, str]:
     """Run ``podman`` or ``docker``, and return the exit code and stdout.
 
     :raises SnapshotError: the command made no progress for a minute, and was terminated.
     """
     try:
-        done = run([name, *words], _ENGINE_PATIENCE)
+        done = run([name, *words], _ENGINE_STALL_SECONDS)
     except subprocess.TimeoutExpired:
         text = (
-            f"{name} {words[0]} made no progress for {_ENGINE_PATIENCE:.0f} s, and was killed. "
+            f"{name} {words[0]} made no progress for {_ENGINE_STALL_SECONDS:.0f} s, and was killed. "
             f"Check {name} on this host."
         )
         raise SnapshotError(text) from None
@@ -351,7 +351,7 @@ def variables_in(path: str) -> dict[str, str]:
     return parse(re.sub(r'(?m)^export |",\$\{.*', "", read_text(path)))
 
 
-def reason_of(problem: str, code: int) -> str:
+def failure_reason(problem: str, code: int) -> str:
     """Extract the last error message from a binary's stderr (``problem``), as a sentence.
 
     Stack traces and the JSON of etcd's log format are removed. Without any output, the exit code is reported.

@@ -20,8 +20,8 @@ from ..._machine.owner_files import open_file, read_file
 
 PARTIAL = ".partial-"
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
-_BLOCK = 1 << 20
-_RESERVE = 128 << 20  # a member on the same disk preallocates two WAL files
+_BLOCK_BYTES = 1 << 20
+_RESERVE_BYTES = 128 << 20  # a member on the same disk preallocates two WAL files
 DAMAGED = "{} is damaged: its checksum does not match. Use another snapshot."
 
 
@@ -84,7 +84,7 @@ def verify(path: str) -> None:
         remaining = os.path.getsize(path) - CHECKSUM_SIZE
         with open_file(path) as stream:
             while remaining > 0:
-                block = stream.read(min(remaining, _BLOCK))
+                block = stream.read(min(remaining, _BLOCK_BYTES))
                 digest.update(block)
                 remaining -= len(block) or remaining
             whole = stream.read() == digest.digest()
@@ -96,7 +96,7 @@ def verify(path: str) -> None:
 
 def space_for(size: int) -> int:
     """Return the free bytes needed for a file of ``size`` bytes, including a reserve for a member on the same disk."""
-    return size + min(size, _RESERVE)
+    return size + min(size, _RESERVE_BYTES)
 
 
 def is_whole(path: str) -> bool:
@@ -133,8 +133,8 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
 
     If the clock has jumped far ahead, all snapshots look old. In that case only the oldest snapshot is deleted.
     """
-    newest_first = _of_any_name(directory, newest, now - keep)
-    least = least_kept([snapshot.time for snapshot in newest_first], keep, now, least)
+    newest_first = _snapshots_under_any_name(directory, newest, now - keep)
+    least = minimum_to_keep([snapshot.time for snapshot in newest_first], keep, now, least)
     kept = {snapshot.path for snapshot in newest_first[:least]}
     proven = [snapshot for snapshot in newest_first if snapshot.proven]
     # A clock that was wrong can make an older state look like the newest state.
@@ -148,7 +148,7 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     return old
 
 
-def least_kept(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
+def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
     """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 
     A clock that was set far ahead leaves an unusual gap of more than ``keep`` seconds between two times. Such a gap
@@ -161,19 +161,19 @@ def least_kept(newest_first: t.Sequence[float], keep: float, now: float, least: 
     return max(least, len(newest_first) - 1) if has_new_gap else least
 
 
-def _of_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapshot]:
+def _snapshots_under_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapshot]:
     """List the snapshots of the cluster that took ``newest``, newest first, including snapshots from before a rename.
 
     Another name that has snapshots from the time ``since`` or later is still in use. It belongs to a cluster that was
     copied with its IDs, and its snapshots are omitted.
     """
-    taken = list(of_cluster(newest.ids, snapshots(directory)))
+    taken = list(filter_by_cluster(newest.ids, snapshots(directory)))
     last_by_name = {snapshot.cluster: snapshot.time for snapshot in reversed(taken)}
     names = {newest.cluster, *(name for name, last in last_by_name.items() if last < since)}
     return [snapshot for snapshot in taken if snapshot.cluster in names]
 
 
-def of_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.Iterator[Snapshot]:
+def filter_by_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) -> t.Iterator[Snapshot]:
     """Yield the snapshots of the cluster that had one of ``ids``, whatever the cluster's name is.
 
     Each matching snapshot adds its previous IDs to the search, so snapshots from before a restore are found too.

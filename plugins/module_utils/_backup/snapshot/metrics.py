@@ -45,14 +45,14 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
     """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them."""
-    ends = [certificate_end(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
+    ends = [certificate_expiry(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
     else:
         remove_metrics(config, "certificate")
 
 
-def certificate_end(path: str) -> float:
+def certificate_expiry(path: str) -> float:
     """Return when the first certificate in a PEM file expires, in seconds since the epoch, or 0 if there is none."""
     with contextlib.suppress(OSError, ValueError):
         blocks = _PEM.findall(read_file(path, _MAX_FILE_BYTES).decode(errors="replace"))
@@ -78,13 +78,13 @@ def write_gauges(
     if not os.path.isdir(directory):
         return
     labels = {"cluster": config["cluster"], "service": config.get("service", ""), "cluster_id": cluster_id}
-    text = ",".join(f"{name}={_label(value)}" for name, value in labels.items() if value or name == "cluster")
+    text = ",".join(f"{name}={_quote_label(value)}" for name, value in labels.items() if value or name == "cluster")
     lines = [
         line
         for name, value in values.items()
         for line in (f"# TYPE etcd_{subject}_{name} gauge\n", f"etcd_{subject}_{name}{{{text}}} {value:.0f}\n")
     ]
-    name = _file(config, subject)
+    name = _file_name(config, subject)
     try:
         with open_directory(directory) as descriptor:
             with create_entry(descriptor, f"{name}.new", 0o644) as stream:
@@ -109,7 +109,7 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
     :param except_file: keep the file with this name.
     """
     cluster = config["cluster"]
-    released = [f"{{cluster={label}}}" for label in (_label(cluster), json.dumps(cluster))]  # the latter: 1.0.0
+    released = [f"{{cluster={label}}}" for label in (_quote_label(cluster), json.dumps(cluster))]  # the latter: 1.0.0
     if not os.path.isdir(config["metrics"]):
         return
     with contextlib.suppress(UnsafePathError), open_directory(config["metrics"]) as directory:
@@ -122,18 +122,18 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
                     text = stream.read(_MAX_FILE_BYTES).decode(errors="replace")
             except OSError:  # another process has removed it, or it is not a file of the collection
                 continue
-            is_own = name == _file(config, subject) or any(label in text for label in released)
+            is_own = name == _file_name(config, subject) or any(label in text for label in released)
             if is_own and not (except_of and f'cluster_id="{except_of}"' in text):
                 with contextlib.suppress(FileNotFoundError):
                     os.unlink(name, dir_fd=directory)
 
 
-def _file(config: Config, subject: str) -> str:
+def _file_name(config: Config, subject: str) -> str:
     """Return the name of an instance's metrics file for a subject."""
     return f"etcd_{subject}_{config.get('service', '')}.prom"
 
 
-def _label(value: str) -> str:
+def _quote_label(value: str) -> str:
     """Quote and escape a label value for the Prometheus text format."""
     escaped = value.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
     return f'"{escaped}"'

@@ -24,7 +24,7 @@ from .binaries import program_path
 from .directory import is_safe, make_directory
 from .files import RepositoryMissing, SnapshotError
 from .metrics import Config, remove_metrics, write_gauges
-from .restic import Restic, names_repository
+from .restic import Restic, is_repository_configured
 from .stored_note import Stored, note_of, stored
 
 if t.TYPE_CHECKING:
@@ -39,7 +39,7 @@ _ELSEWHERE = "Correct the place. To begin another one there on purpose, run rest
 _KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
 _REPOSITORY_ID = re.compile("[0-9a-f]{64}")
 _MAX_KEYS = 200  # limits the memory use if clients write many keys with this prefix
-_LOOK = 20.0  # how long a repository may be unresponsive during a run
+_CHECK_STALL_SECONDS = 20.0  # how long a repository may be unresponsive during a run
 
 
 @contextlib.contextmanager
@@ -57,14 +57,16 @@ def storing(
         identity = verify(repository, programs, begun=bool(stored(note).time), used=_used_id(note), new=new)
         yield
     except SnapshotError as error:
-        _note(Stored(stored(note).time, str(error)), note, metrics)
+        _record_outcome(Stored(stored(note).time, str(error)), note, metrics)
         raise
-    _note(Stored(time.time()), note, metrics)
+    _record_outcome(Stored(time.time()), note, metrics)
     if identity != _used_id(note):
         write_whole(_id_file(note), identity, 0o600)
 
 
-def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs, *, check_mode: bool) -> str:
+def check_new_variables(
+    config: Config, environment: t.Mapping[str, str], programs: Programs, *, check_mode: bool
+) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
     Outside check mode, the result replaces the problem that the host recorded with the previous variables, as if a
@@ -72,9 +74,9 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
     """
     note = note_of(config["directory"], config["cluster"], config["config_dir"])
     former, problem = stored(note), ""
-    if names_repository(environment) and program_path("restic", environment.get("PATH")):
+    if is_repository_configured(environment) and program_path("restic", environment.get("PATH")):
         try:
-            repository = Restic(config["cluster"], environment, silence=_LOOK)
+            repository = Restic(config["cluster"], environment, silence=_CHECK_STALL_SECONDS)
             exists = verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
             if exists and not check_mode:
                 repository.verify_writable()
@@ -85,7 +87,7 @@ def foresee(config: Config, environment: t.Mapping[str, str], programs: Programs
         remove_metrics(config, "repository")
         if (former.problem or problem) and is_safe(config["directory"]):
             make_directory(config["directory"])
-            _note(Stored(former.time, problem), note, config if problem else None)
+            _record_outcome(Stored(former.time, problem), note, config if problem else None)
     return problem
 
 
@@ -100,7 +102,7 @@ def _used_id(note: str) -> str:
     return read_text(_id_file(note))
 
 
-def _note(outcome: Stored, note: str, metrics: Config | None) -> None:
+def _record_outcome(outcome: Stored, note: str, metrics: Config | None) -> None:
     """Write the outcome of an attempt to store a backup to the file ``note``, and to the metrics if configured."""
     write_whole(note, json.dumps(outcome), 0o644)
     if metrics:
@@ -124,7 +126,7 @@ def verify(
     """
     location = repository.place
     key = KEYS + hashlib.sha256(location.encode()).hexdigest()[:16]
-    known = _remembered(programs)
+    known = _read_repository_ids(programs)
     remembered = (known or {}).get(key, "")
     try:
         present = repository.identify()
@@ -157,7 +159,7 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
     return f"The cluster's restic repository was not found at {location}: {reason} {_IF_MISSING}"
 
 
-def _remembered(programs: Programs) -> dict[str, str] | None:
+def _read_repository_ids(programs: Programs) -> dict[str, str] | None:
     """Return the repository IDs that are stored in the cluster, by etcd key, or ``None`` if the member does not answer.
 
     Clients can write these keys, too. Entries that are not in the collection's format are ignored.

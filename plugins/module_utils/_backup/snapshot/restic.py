@@ -29,27 +29,31 @@ import typing as t
 
 from ..._machine.progress import run
 from ..._machine.waiting import Waiting
-from .binaries import program_path, reason_of
-from .files import RepositoryMissing, Snapshot, SnapshotError, least_kept, of_cluster
+from .binaries import failure_reason, program_path
+from .files import RepositoryMissing, Snapshot, SnapshotError, filter_by_cluster, minimum_to_keep
 from .order import CLOCK_SKEW_SECONDS, read_state
 from .unprivileged import end_with_parent
 
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
-_DAY = 86400.0
+_DAY_SECONDS = 86400.0
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
-_MACHINE = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
-_OWNER = "cluster="  # prefix of the tag for each ID of the cluster; entries of early releases have no such tag
+_MACHINE_ID_FILES = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
+_CLUSTER_TAG_PREFIX = (
+    "cluster="  # prefix of the tag for each ID of the cluster; entries of early releases have no such tag
+)
 # Numbers are stored with an entry as an exclude pattern with this prefix, which matches no file and which `restic
 # snapshots` lists. A tag that differs for each entry would make `restic forget --group-by host,tags` keep all entries.
-_NUMBERS = "quorum.etcd.state="
-_NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
+_NUMBERS_PREFIX = "quorum.etcd.state="
+_NUMBERS_PATTERN = re.compile(re.escape(_NUMBERS_PREFIX) + r"(\d{1,20}(?:_\d{1,20})*)", re.ASCII)
 
 Entry = t.Mapping[str, t.Any]
 
 
-def ids_in(entry: Entry) -> tuple[str, ...]:
+def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
     """Return the cluster IDs in the tags of an entry, the last ID first."""
-    return tuple(tag[len(_OWNER) :] for tag in entry.get("tags") or () if tag.startswith(_OWNER))
+    return tuple(
+        tag[len(_CLUSTER_TAG_PREFIX) :] for tag in entry.get("tags") or () if tag.startswith(_CLUSTER_TAG_PREFIX)
+    )
 
 
 def numbers_in(entry: Entry) -> tuple[int, ...]:
@@ -60,10 +64,10 @@ def numbers_in(entry: Entry) -> tuple[int, ...]:
 
 def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
     """Return the ``restic backup`` arguments that store these numbers with the entry, see ``numbers_in``."""
-    return ["--exclude", _NUMBERS + "_".join(map(str, numbers))] if numbers else []
+    return ["--exclude", _NUMBERS_PREFIX + "_".join(map(str, numbers))] if numbers else []
 
 
-def names_repository(environment: t.Mapping[str, t.Any]) -> bool:
+def is_repository_configured(environment: t.Mapping[str, t.Any]) -> bool:
     """Return whether the environment variables set the location of a restic repository."""
     return any(environment.get(name) for name in ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"))
 
@@ -79,7 +83,7 @@ class Restic:
     """
 
     _TAG, _LOG = "quorum.etcd", "quorum.etcd.log"
-    _MISSING = 10  # the exit code since restic 0.17; older versions only print the question below
+    _EXIT_MISSING = 10  # the exit code since restic 0.17; older versions only print the question below
     _QUESTION = "Is there a repository at the following location?"
     # What the back ends answer for a missing file: local, sftp, rest and rclone, S3, Azure, Google, Swift and B2.
     _NOT_FOUND = re.compile(
@@ -92,7 +96,7 @@ class Restic:
     _STALE = re.compile(r"\((\d+h|[345]\dm)[^)]* ago\)")  # restic renews its locks every five minutes
     _RETRIED = re.compile("returned error, retrying after [^:]*: (.*)")  # restic retries for 15 minutes
     OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged")  # until the key of another host is removed
-    _SETTLED = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
+    _INIT_WAIT_SECONDS = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
     _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
     _IN_URL = re.compile("(//[^/@]*:)[^/@]+@")
 
@@ -138,11 +142,13 @@ class Restic:
         """
         code, out, problem = self._open()
         reason, question, _place = problem.partition(self._QUESTION)
-        if code == self._MISSING or (question and self._NOT_FOUND.search(reason) and not self._tells_missing()):
+        if code == self._EXIT_MISSING or (
+            question and self._NOT_FOUND.search(reason) and not self._has_missing_exit_code()
+        ):
             raise RepositoryMissing(self._reason(problem, code))
         if code:
             raise self._failure("The restic repository cannot be opened", problem, code)
-        return str(content(out)["id"])
+        return str(parse_json_output(out)["id"])
 
     def verify_writable(self) -> None:
         """Check that the credentials allow writing, by letting restic create and remove a lock.
@@ -153,7 +159,7 @@ class Restic:
         if code and self._LOCKED not in problem:
             raise self._failure("The restic repository cannot be written to", problem, code)
 
-    def _tells_missing(self) -> bool:
+    def _has_missing_exit_code(self) -> bool:
         """Return whether restic is 0.17 or newer, and so has a separate exit code for a missing repository.
 
         restic 0.17 and 0.18 still print ``_QUESTION`` for other failures, so the question proves nothing there.
@@ -170,7 +176,7 @@ class Restic:
         created = self._run("init")
         # Other hosts may have started just before this host wrote the repository, and take several times as long if
         # they are busy.
-        time.sleep(max(self._SETTLED, 5 * (time.monotonic() - began)))
+        time.sleep(max(self._INIT_WAIT_SECONDS, 5 * (time.monotonic() - began)))
         self._remove_other_keys()
         try:
             return self.identify()
@@ -190,7 +196,7 @@ class Restic:
 
         :raises SnapshotError: restic failed to add the snapshot.
         """
-        options = (*self._named, *self._owned(snapshot.ids), *_numbers_option(read_state(snapshot)))
+        options = (*self._named, *self._cluster_tag_options(snapshot.ids), *_numbers_option(read_state(snapshot)))
         self._call("backup", *options, snapshot.path, f"{snapshot.path}.json")
         if not keep:
             return None
@@ -207,14 +213,18 @@ class Restic:
         :raises SnapshotError: restic failed, or did not remove all snapshots.
         """
         # Entries from a clock that was ahead stay, and must not count as today's entries.
-        entries = [entry for entry in self._latest_first() if _taken(entry) <= newest.time + CLOCK_SKEW_SECONDS]
-        own = list(of_cluster(newest.ids, map(self._tagged, entries)))
+        entries = [entry for entry in self._latest_first() if _snapshot_time(entry) <= newest.time + CLOCK_SKEW_SECONDS]
+        own = list(filter_by_cluster(newest.ids, map(self._snapshot_from_tags, entries)))
         until = newest.time - keep
-        days = {int(stored.time // _DAY) for stored in own[:2]}
-        if not own or own[-1].time >= until - min(keep, _DAY) or (len(own) > 1 and len(days) == 1):
+        days = {int(stored.time // _DAY_SECONDS) for stored in own[:2]}
+        if not own or own[-1].time >= until - min(keep, _DAY_SECONDS) or (len(own) > 1 and len(days) == 1):
             return None
-        own = list(of_cluster(newest.ids, (self._known(entry, _taken(entry) < until) for entry in entries)))
-        least = least_kept([stored.time for stored in own], keep, newest.time, least)
+        own = list(
+            filter_by_cluster(
+                newest.ids, (self._snapshot_with_ids(entry, _snapshot_time(entry) < until) for entry in entries)
+            )
+        )
+        least = minimum_to_keep([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
         if old:
             self._call("forget", *old)
@@ -233,11 +243,11 @@ class Restic:
         :raises SnapshotError: there is no repository yet, or restic failed.
         """
         tags = [word for tag in (member, timeline) if tag for word in ("--tag", tag)]
-        self._call("backup", *self._logs, *tags, *self._owned(ids), *_numbers_option(numbers), directory)
+        self._call("backup", *self._logs, *tags, *self._cluster_tag_options(ids), *_numbers_option(numbers), directory)
 
     def list_logs(self, member: str = "") -> list[dict[str, t.Any]]:
         """List the entries with the WAL archives of a member, or of all members of clusters with this name."""
-        return self._listed("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
+        return self._list_entries("--host", self._cluster, "--tag", ",".join(filter(None, (self._LOG, member))))
 
     def forget_logs(self, entry_ids: t.Sequence[str]) -> None:
         """Forget entries with WAL archives. Failures are ignored, and a locked repository is not waited for.
@@ -249,35 +259,45 @@ class Restic:
 
     def _latest_first(self, *, of_all: bool = False) -> list[dict[str, t.Any]]:
         """List the snapshot entries with this cluster name, or with ``of_all`` any name, the latest first."""
-        return sorted(self._listed(*(("--tag", self._TAG) if of_all else self._named)), key=_taken, reverse=True)
+        return sorted(
+            self._list_entries(*(("--tag", self._TAG) if of_all else self._named)), key=_snapshot_time, reverse=True
+        )
 
-    def _listed(self, *of: str) -> list[dict[str, t.Any]]:
+    def _list_entries(self, *of: str) -> list[dict[str, t.Any]]:
         """Return the entries that ``restic snapshots`` lists with these filter arguments."""
-        return content(self._call("snapshots", "--json", "--no-lock", *of)) or []
+        return parse_json_output(self._call("snapshots", "--json", "--no-lock", *of)) or []
 
-    def _owned(self, ids: t.Iterable[str]) -> list[str]:
+    def _cluster_tag_options(self, ids: t.Iterable[str]) -> list[str]:
         """Return the ``--tag`` arguments that mark an entry with these cluster IDs."""
-        return [word for cluster_id in ids for word in ("--tag", f"{_OWNER}{cluster_id}")]
+        return [word for cluster_id in ids for word in ("--tag", f"{_CLUSTER_TAG_PREFIX}{cluster_id}")]
 
-    def _tagged(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
+    def _snapshot_from_tags(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Describe an entry as a ``Snapshot`` from the list of entries alone, without a call of restic.
 
         The result's ``path`` is the entry's ID. Its ``time`` is rounded up, because file names have whole seconds.
         """
         revision = next(iter(numbers_in(entry)), 0)
         return Snapshot(
-            entry["id"], self._cluster, "", "", "", revision, _taken(entry) + 1, 0, former_ids=ids_in(entry)
+            entry["id"],
+            self._cluster,
+            "",
+            "",
+            "",
+            revision,
+            _snapshot_time(entry) + 1,
+            0,
+            former_ids=tagged_cluster_ids(entry),
         )
 
-    def _known(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
-        """Describe an entry like ``_tagged``, but read its description file if it has no ID tags and ``read`` is true.
+    def _snapshot_with_ids(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
+        """Describe an entry like ``_snapshot_from_tags``, but read its description file if it has no ID tags and ``read`` is true.
 
         Entries of earlier releases have no ID tags.
         """
-        tagged = self._tagged(entry)
-        return self._described(entry) if read and not tagged.ids else tagged
+        tagged = self._snapshot_from_tags(entry)
+        return self._read_description(entry) if read and not tagged.ids else tagged
 
-    def _described(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
+    def _read_description(self, entry: t.Mapping[str, t.Any]) -> Snapshot:
         """Read the description file in an entry, and return it as a ``Snapshot`` whose ``path`` is the entry's ID."""
         path = next(path for path in entry["paths"] if path.endswith(".json"))
         text = self._call("dump", "--no-lock", entry["id"], path)
@@ -331,7 +351,11 @@ class Restic:
                 raise self._failure(f"restic {words[0]} failed", problem, code)
             if self._STALE.search(problem):
                 self._run("unlock")
-            elif holder and holder.group(2) == _name_for(holder.group(1)) and not os.path.exists(f"/proc/{holder[1]}"):
+            elif (
+                holder
+                and holder.group(2) == _lock_hostname(holder.group(1))
+                and not os.path.exists(f"/proc/{holder[1]}")
+            ):
                 self._run("unlock", hostname=holder.group(2))
             time.sleep(random.uniform(0.5, 2.0))  # noqa: S311 - so that hosts do not get in each other's way again
 
@@ -342,7 +366,7 @@ class Restic:
     def _reason(self, problem: str, code: int) -> str:
         """Extract the reason for a failure from restic's stderr, with secrets masked."""
         lines = [line for line in problem.splitlines() if line.startswith("Fatal: ") or self._LOCKED in line]
-        reason = reason_of("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
+        reason = failure_reason("\n".join(lines[:1]) or problem, code).replace("Fatal: ", "")
         # The last line may only name the step that failed. The back end's answer is in the lines about retries.
         answer = next(reversed(self._RETRIED.findall(problem)), "").strip().rstrip(".")
         if answer not in reason and self._LOCKED not in reason:
@@ -355,16 +379,17 @@ class Restic:
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
         """Run restic once, and return its exit code, stdout and stderr. A call without progress is terminated.
 
-        If the kernel allows it, restic runs with its own hostname: ``hostname``, or by default ``_name_for`` its
+        If the kernel allows it, restic runs with its own hostname: ``hostname``, or by default ``_lock_hostname`` its
         process ID.
 
         :raises SnapshotError: restic cannot be started.
         """
 
         def prepare() -> None:
+            """Tie the child process to its parent and set its hostname, before it executes restic."""
             end_with_parent(by=signal.SIGINT)  # restic then removes its lock
             if not ctypes.CDLL(None).unshare(_NEW_HOSTNAME):
-                socket.sethostname(hostname or _name_for(os.getpid()))
+                socket.sethostname(hostname or _lock_hostname(os.getpid()))
 
         command = [self._program, *words]
         try:
@@ -378,7 +403,7 @@ class Restic:
         return done.returncode, done.stdout, done.stderr
 
 
-def content(output: str) -> t.Any:
+def parse_json_output(output: str) -> t.Any:
     """Parse the JSON in restic's output, skipping progress lines before it, such as restic 0.19.0 prints.
 
     :raises SnapshotError: the output has no JSON.
@@ -400,7 +425,7 @@ def _key_prefixes(other: str, first: str) -> list[str]:
     return list(dict.fromkeys(filter(None, [first, *(stem + digit for stem in stems for digit in digits)])))
 
 
-def _name_for(pid: object) -> str:
+def _lock_hostname(pid: object) -> str:
     """Return a hostname that is unique to this machine and a process ID, for restic to write into its locks.
 
     restic considers a lock abandoned if the lock has restic's own hostname and its process no longer exists. To test
@@ -408,13 +433,13 @@ def _name_for(pid: object) -> str:
     one process of one machine.
     """
     identity = hashlib.sha256()
-    for path in _MACHINE:
+    for path in _MACHINE_ID_FILES:
         with contextlib.suppress(OSError), open(path, "rb") as stream:
             identity.update(stream.read())
     return f"{socket.gethostname()[:30]}-{identity.hexdigest()[:12]}-{pid}"
 
 
-def _taken(entry: t.Mapping[str, t.Any]) -> float:
+def _snapshot_time(entry: t.Mapping[str, t.Any]) -> float:
     """Return when an entry's snapshot was taken, in seconds since the epoch, from its file name; 0 if that is unknown.
 
     The entry's own time is not used, because it is in the time zone of the host.

@@ -18,17 +18,20 @@ import time
 import typing as t
 
 from ..._machine.files import written_at
-from .binaries import Programs, scheduled_programs
-from .files import Snapshot, SnapshotError, of_cluster, prune, snapshots
+from .binaries import Programs, scheduled_binaries
+from .files import Snapshot, SnapshotError, filter_by_cluster, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import storing
-from .restic import Restic, names_repository
+from .restic import Restic, is_repository_configured
 from .stored_note import note_of
 from .unprivileged import end_with_parent
-from .verification import SHORTEN, Cluster, take
+from .verification import NO_SPACE_REMEDY, Cluster, take
 
 _LATE = "late"  # marks a snapshot that is stored after a newer snapshot
-_WATCHED = ("backup.env", "backup.sum")  # next to the configuration; they change with the secrets and the host tool
+_WATCHED_FILES = (
+    "backup.env",
+    "backup.sum",
+)  # next to the configuration; they change with the secrets and the host tool
 
 
 def main(path: str, taken: str = "", mark: str = "") -> str:
@@ -44,7 +47,7 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     """
     with open(path, encoding="utf-8") as stream:
         config = json.load(stream)
-    programs = scheduled_programs(path, config)
+    programs = scheduled_binaries(path, config)
     if taken:
         snapshot = next((file for file in snapshots(config["directory"]) if file.path == taken), None)
         if snapshot is None:
@@ -55,11 +58,11 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     snapshot = take_turn(config, programs)
     if snapshot is None:
         return "another member takes this snapshot"
-    if names_repository(os.environ):
+    if is_repository_configured(os.environ):
         _store_all(path, config, programs, snapshot)
     else:
         store(config, programs, snapshot)
-    return _text(snapshot)
+    return _describe_snapshot(snapshot)
 
 
 def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, first: Snapshot) -> None:
@@ -71,12 +74,12 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, fir
 
     :raises SnapshotError: a snapshot could not be stored.
     """
-    files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED)]
+    files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED_FILES)]
     written = [written_at(file) for file in files]
     waiting, newest = [first], first
     while waiting:
         snapshot = waiting.pop()
-        command = again("snapshot", path, snapshot.path, *([] if snapshot is newest else [_LATE]))
+        command = host_tool_command("snapshot", path, snapshot.path, *([] if snapshot is newest else [_LATE]))
         with subprocess.Popen(command, preexec_fn=lambda: end_with_parent(by=signal.SIGINT)) as process:  # noqa: PLW1509
             while not _ends_in_this_period(process, config):
                 try:
@@ -103,7 +106,7 @@ def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str
     return True
 
 
-def again(*words: str) -> list[str]:
+def host_tool_command(*words: str) -> list[str]:
     """Return the command line that runs the host tool with these arguments."""
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
@@ -126,7 +129,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> s
     """
     snapshot = _take(config, programs, voters)
     store(config, programs, snapshot)
-    return _text(snapshot)
+    return _describe_snapshot(snapshot)
 
 
 def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot, *, is_late: bool = False) -> None:
@@ -136,10 +139,10 @@ def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot,
     backup metrics.
     """
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
-    if names_repository(os.environ):
+    if is_repository_configured(os.environ):
         repository = Restic(cluster, os.environ)
         with storing(repository, programs, note_of(config["directory"], cluster, config["config_dir"]), metrics=config):
-            unpruned = repository.store(snapshot, keep, _periods(config))
+            unpruned = repository.store(snapshot, keep, _retained_periods(config))
         if unpruned is not None:
             write_gauges(config, "repository_pruning", {"failed": bool(unpruned)}, snapshot.cluster_id)
         if unpruned:
@@ -154,7 +157,7 @@ def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Sna
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
     due within the retention time.
     """
-    least = max(_periods(config) // voters, 1)
+    least = max(_retained_periods(config) // voters, 1)
     return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least)[0]
 
 
@@ -171,8 +174,8 @@ def take_and_prune(
     try:
         snapshot = take(programs, directory, cluster, prove=prove)
     except SnapshotError as error:
-        if keep and error.remedy == SHORTEN:
-            previous = next(of_cluster(Cluster.known_ids(programs), snapshots(directory, cluster)), None)
+        if keep and error.remedy == NO_SPACE_REMEDY:
+            previous = next(filter_by_cluster(Cluster.known_ids(programs), snapshots(directory, cluster)), None)
             removed = prune(directory, previous, keep, time.time(), least) if previous else []
         if not removed:
             raise
@@ -180,11 +183,11 @@ def take_and_prune(
     return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
 
 
-def _periods(config: t.Mapping[str, t.Any]) -> int:
+def _retained_periods(config: t.Mapping[str, t.Any]) -> int:
     """Return how many snapshot periods fit into the retention time, at least 1."""
     return max(int(config["keep"] // config["every"]), 1)
 
 
-def _text(snapshot: Snapshot) -> str:
+def _describe_snapshot(snapshot: Snapshot) -> str:
     """Return one line for the journal with a snapshot's path, its revision and the result of its verification."""
     return f"{snapshot.path}: revision {snapshot.revision}, {snapshot.problem or 'the same content as the cluster'}"

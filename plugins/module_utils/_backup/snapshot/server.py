@@ -23,16 +23,16 @@ import time
 import typing as t
 
 from ..._machine.progress import IDLE_SERVER, PATIENCE, Progress, processor_time, work_of_server
-from .binaries import Programs, leave_network, reason_of
+from .binaries import Programs, failure_reason, leave_network
 from .files import SnapshotError
 from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
 
 # The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", "peer:0"
-_LOOK = 1.0
+_POLL_SECONDS = 1.0
 _LOG, _SOCKETS = "log", "sockets"
 _CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket
-_NOWHERE = "http://127.0.0.1:0"  # a proxy that does not exist
+_UNREACHABLE_PROXY = "http://127.0.0.1:0"  # a proxy that does not exist
 
 
 class Hash(t.NamedTuple):
@@ -47,7 +47,7 @@ class Hash(t.NamedTuple):
     seconds: float = 0.0
 
 
-class _Local(http.client.HTTPConnection):
+class _UnixConnection(http.client.HTTPConnection):
     """An HTTP connection over a Unix socket, which checks that the user ``uid`` is listening.
 
     That user owns the socket's directory, and could replace the socket with a link to another socket.
@@ -83,7 +83,7 @@ class TemporaryServer:
         """
         if self._process.poll() is not None:
             self._log.seek(0)
-            reason = reason_of(self._log.read().decode("utf-8", "replace"), self._process.returncode)
+            reason = failure_reason(self._log.read().decode("utf-8", "replace"), self._process.returncode)
             raise SnapshotError(f"etcd does not start with this data: {reason}")
         if progress is not None and progress.stalled(time.monotonic(), work_of_server(self._process.pid)):
             raise SnapshotError(f"etcd does not answer with this data, and has done nothing for {PATIENCE:.0f} s.")
@@ -122,16 +122,16 @@ class TemporaryServer:
         :raises SnapshotError: the server has exited or stalled.
         """
         self.verify_running()
-        with contextlib.closing(_Local(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
+        with contextlib.closing(_UnixConnection(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
             connection.request("GET", path, body)
             progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
-            while not select.select([connection.sock], [], [], _LOOK)[0]:
+            while not select.select([connection.sock], [], [], _POLL_SECONDS)[0]:
                 self.verify_running(progress)
             return json.loads(connection.getresponse().read())
 
     def healthy(self) -> bool:
         """Return whether the server passes its health check: it has a leader and has applied its WAL."""
-        connection = _Local(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
+        connection = _UnixConnection(os.path.join(self._place, _SOCKETS, _CLIENT), self._uid)
         with contextlib.suppress(OSError, http.client.HTTPException), contextlib.closing(connection):
             connection.request("GET", "/health")
             return connection.getresponse().status == http.HTTPStatus.OK
@@ -178,9 +178,9 @@ def serving(
             "ETCD_LOG_LEVEL": "error",
             "ETCD_UNSUPPORTED_ARCH": "arm64",  # etcd 3.4 needs this on arm64
             # blocks connections to peers if the kernel does not allow a network namespace
-            "HTTP_PROXY": _NOWHERE,
-            "HTTPS_PROXY": _NOWHERE,
-            **(_leaderless(leaderless) if leaderless else {}),
+            "HTTP_PROXY": _UNREACHABLE_PROXY,
+            "HTTPS_PROXY": _UNREACHABLE_PROXY,
+            **(_election_delay_settings(leaderless) if leaderless else {}),
             **settings,
         }
         sockets = os.path.join(directory, _SOCKETS)
@@ -223,7 +223,7 @@ def serving(
                     process.kill()
 
 
-def _leaderless(seconds: int) -> dict[str, str]:
+def _election_delay_settings(seconds: int) -> dict[str, str]:
     """Return the etcd variables that delay the first leader election by about this many seconds."""
     return {
         "ETCD_ELECTION_TIMEOUT": str(1000 * seconds),

@@ -29,13 +29,13 @@ from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, 
 from .server import Hash, serving
 from .unprivileged import scratch_directory
 
-SHORTEN = "Free space there, or shorten etcd_backup_keep."
-ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
+NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
+MAX_ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
 LARGE = 32 << 20  # etcd hashes a database of this size in 0.4 s, even with the shortest keys
-STALL = 0.5  # how long a member may stop writing to compute a hash
-_SOON = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
-_LOGS = 160 << 20  # what etcd preallocates for the WAL of a new member
+MAX_STALL_SECONDS = 0.5  # how long a member may stop writing to compute a hash
+_MAX_REPEATABLE_SECONDS = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
+_NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
 
 
 class Cluster:
@@ -130,14 +130,18 @@ def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True
     seen = Cluster(programs)
     make_directory(directory, service_user_of(programs.owner))
     with locked(directory):
-        free = verify_free(directory, seen.size + _LOGS, "the snapshot", SnapshotError, SHORTEN)
-        prove = prove and free > 2 * seen.size + _LOGS
+        free = verify_free(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)
+        prove = prove and free > 2 * seen.size + _NEW_WAL_BYTES
         attempts = 0
         while True:
             attempts += 1
             with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
                 snapshot = _take(programs, seen, cluster, temporary, prove=prove)
-                if snapshot.problem != DISCARDED or attempts == ATTEMPTS or time.time() - snapshot.time > _SOON:
+                if (
+                    snapshot.problem != DISCARDED
+                    or attempts == MAX_ATTEMPTS
+                    or time.time() - snapshot.time > _MAX_REPEATABLE_SECONDS
+                ):
                     return keep_snapshot(snapshot, directory)
 
 
@@ -149,7 +153,7 @@ def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, pr
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
     if prove and seen.size > LARGE:
-        content, problem = _hash_of_two(programs, seen, path, directory)
+        content, problem = _verify_against_second_snapshot(programs, seen, path, directory)
     elif prove:
         content = hash_of(programs, path, directory)
         problem = compare_with(seen, content)
@@ -172,7 +176,7 @@ def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, pr
     )
 
 
-def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
+def _verify_against_second_snapshot(programs: Programs, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
     """Verify a large snapshot against a second snapshot from another member.
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
@@ -183,11 +187,11 @@ def _hash_of_two(programs: Programs, seen: Cluster, path: str, directory: str) -
     """
     other, second = seen.another(), f"{path}.second"
     lacking = "" if other else "other healthy member"
-    if other and shutil.disk_usage(directory).free < 2 * seen.size + _LOGS:
+    if other and shutil.disk_usage(directory).free < 2 * seen.size + _NEW_WAL_BYTES:
         lacking = "space for the data of another member"
     if lacking:
         content = hash_of(programs, path, directory)
-        stalls = content.seconds > STALL
+        stalls = content.seconds > MAX_STALL_SECONDS
         return content, f"not compared, as there is no {lacking}" if stalls else compare_with(seen, content)
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
@@ -206,7 +210,7 @@ def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) ->
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
-    with scratch_directory(directory, programs.owner, space_for(size) + _LOGS) as scratch:
+    with scratch_directory(directory, programs.owner, space_for(size) + _NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
         programs.restore(path, data_dir)
         with serving(programs, data_dir, leaderless=50) as server:
@@ -220,7 +224,7 @@ def compare_with(seen: Cluster, hashed: Hash) -> str:
 
     :raises SnapshotError: at least half of the compared members have different data.
     """
-    if hashed.seconds > STALL:
+    if hashed.seconds > MAX_STALL_SECONDS:
         return f"not compared with the members, whose clients would wait for {hashed.seconds:.1f} s or longer"
     return _compare(hashed, seen.hashes(hashed.revision))
 

@@ -34,26 +34,26 @@ from ..._data_directory.bolt import Database
 from ..._data_directory.wal_record import fields, number
 from ..._data_directory.wal_tail import (
     Gap,
-    Growth,
+    NewRecords,
     Position,
     beginning,
-    grown,
     is_valid,
     is_whole_raft_snapshot,
-    raft_snapshot,
+    newest_raft_snapshot,
+    read_new_records,
 )
 from ..._machine.files import list_directory, remove_file, verify_free, write_whole, written_at
 from ..._machine.owner_files import read_file
-from ..snapshot.binaries import scheduled_programs, variables_in
+from ..snapshot.binaries import scheduled_binaries, variables_in
 from ..snapshot.directory import make_directory
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import storing
-from ..snapshot.restic import Restic, names_repository
-from ..snapshot.scheduled import again, back_up
+from ..snapshot.restic import Restic, is_repository_configured
+from ..snapshot.scheduled import back_up, host_tool_command
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_of
-from ..snapshot.verification import SHORTEN, Cluster
+from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
 from .pieces import (
     Chain,
     Content,
@@ -61,29 +61,29 @@ from .pieces import (
     can_begin,
     chain_name,
     chains,
+    chains_before_rename,
     directory_of,
-    former_chains,
     is_base,
-    outdated,
+    outdated_pieces,
     read_content,
-    replaced,
+    replaced_pieces,
     restorable,
     write_piece,
 )
 from .stored_logs import store_archive
 from .timeline import find_present_chain
 
-_LOOK = 0.05  # how often the WAL is read; a restored point in time may be late by this much
-_LARGE = 16 << 20  # a piece is written early once this much is buffered
-_RESERVE = 256 << 20  # left free for etcd, which may share the disk
-_RETRY = 5.0  # the longest pause between attempts while the WAL cannot be archived
-_TURN = 60.0  # the longest archiving period while a chain has no base snapshot
-_CLEANING = 3600.0  # how often old pieces are removed
-_REPLACED = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
+_POLL_SECONDS = 0.05  # how often the WAL is read; a restored point in time may be late by this much
+_PIECE_BYTES = 16 << 20  # a piece is written early once this much is buffered
+_RESERVE_BYTES = 256 << 20  # left free for etcd, which may share the disk
+_MAX_RETRY_SECONDS = 5.0  # the longest pause between attempts while the WAL cannot be archived
+_INITIAL_PERIOD_SECONDS = 60.0  # the longest archiving period while a chain has no base snapshot
+_PRUNE_INTERVAL_SECONDS = 3600.0  # how often old pieces are removed
+_KEEP_REPLACED_SECONDS = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
 _NICE = 10
 # of a member's marker file, which is rewritten whenever its WAL archive was stored in the repository
-_STORED = "stored-"
-_READINGS = 5
+_STORED_MARKER_PREFIX = "stored-"
+_MAX_DATABASE_READS = 5
 _FORGET = 60  # replaced entries of the restic repository are forgotten once in this many periods
 
 T = t.TypeVar("T")
@@ -126,7 +126,7 @@ class Archive:
         """
         self._log, self._data, self._clock = log, data, clock
         self._lock = threading.Lock()
-        self._raft = raft_snapshot(data)[1]
+        self._raft = newest_raft_snapshot(data)[1]
         self._position, metadata = beginning(log, self._raft)
         self._metadata = metadata.hex()
         ids = fields(metadata)
@@ -181,7 +181,7 @@ class Archive:
         """
         with concurrent.futures.ThreadPoolExecutor(1, initializer=os.nice, initargs=(_NICE,)) as threads:
             working = threads.submit(work)
-            while not concurrent.futures.wait([working], _LOOK).done:
+            while not concurrent.futures.wait([working], _POLL_SECONDS).done:
                 with contextlib.suppress(Gap, OSError):  # the next call of read() raises the error again
                     self.read()
             return working.result()
@@ -195,9 +195,10 @@ class Archive:
             self._read()
 
     def _read(self) -> None:
-        while self.size < _LARGE:
+        """Do the work of ``read``. The caller must hold the lock."""
+        while self.size < _PIECE_BYTES:
             now = self._clock()
-            growth = grown(self._log, self._position, self._last, self._raft)
+            growth = read_new_records(self._log, self._position, self._last, self._raft)
             if not is_valid(self._log, self._position):  # the first file has the same name in every WAL
                 raise Gap("the member's data was replaced")
             if not growth.records:
@@ -207,7 +208,7 @@ class Archive:
                 return
             self._add(growth)
 
-    def _add(self, growth: Growth) -> None:
+    def _add(self, growth: NewRecords) -> None:
         """Append newly read records to the buffer, and record the time of their entries."""
         self._records.append(growth.records)
         self.size += len(growth.records)
@@ -227,7 +228,7 @@ class Archive:
 
         :raises OSError: the piece could not be written. This object cannot be used afterwards.
         """
-        applied = applied_in(os.path.join(self._data, "db"))
+        applied = read_applied(os.path.join(self._data, "db"))
         with self._lock:
             name, raft, data = "", None, b""
             with contextlib.suppress(OSError):
@@ -263,7 +264,7 @@ class Archive:
         The index is ``None`` if the raft snapshot is already archived, incomplete, or ahead of the records that were
         read. The index is 0 if a new chain's member has no raft snapshot yet.
         """
-        name, index = raft_snapshot(self._data)
+        name, index = newest_raft_snapshot(self._data)
         if not self._stored_raft < index <= self._last:
             return "", None, b""
         if not name:
@@ -272,13 +273,13 @@ class Archive:
         return (name, index, data) if is_whole_raft_snapshot(data) else ("", None, b"")
 
 
-def applied_in(path: str) -> tuple[int, int]:
+def read_applied(path: str) -> tuple[int, int]:
     """Read the applied raft index and its revision from the database of a running member, or return ``(0, 0)``.
 
     etcd may reuse a page while the page is being read, so a result only counts if two successive reads agree.
     """
     former = (0, 0)
-    for _attempt in range(_READINGS):
+    for _attempt in range(_MAX_DATABASE_READS):
         try:
             with contextlib.closing(Database(path)) as database:
                 applied = database.applied()
@@ -304,10 +305,10 @@ def archive(config: Config, stopping: threading.Event) -> None:
     make_directory(backups)
     make_directory(directory_of(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
-    _sweep(directory_of(backups, cluster), current.member_id)
+    _remove_partial_files(directory_of(backups, cluster), current.member_id)
     report(config, current)  # otherwise no alert would fire if the first piece cannot be written
     helper: subprocess.Popen[bytes] | None = None
-    due, every, running = 0.0, _TURN, True
+    due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
 
     def write() -> list[Chain]:
         """Write a piece and the metrics, and return the member's chains."""
@@ -316,7 +317,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
         return report(config, current)
 
     while running:
-        running = not stopping.wait(_LOOK)
+        running = not stopping.wait(_POLL_SECONDS)
         try:
             current.read()
         except (Gap, OSError):  # OSError: the data or its disk is gone
@@ -326,22 +327,22 @@ def archive(config: Config, stopping: threading.Event) -> None:
             raise
         now = time.time()
         is_due = not now < due <= now + every  # also true if the clock was set back
-        own = current.read_during(write) if is_due or current.size >= _LARGE or not running else []
+        own = current.read_during(write) if is_due or current.size >= _PIECE_BYTES or not running else []
         if is_due and running:
             if not own or not can_begin(own[-1].pieces):
                 raise Gap("pieces of the archive are missing")
             every = period(config, own[-1])
             due = next_period(now, every, config.values["offset"])
-            if (helper is None or helper.poll() is not None) and _needs_keeping(config, own[-1], now, every):
-                helper = subprocess.Popen(["nice", *again("keep", config.path, current.member_id)])
+            if (helper is None or helper.poll() is not None) and _needs_maintenance(config, own[-1], now, every):
+                helper = subprocess.Popen(["nice", *host_tool_command("keep", config.path, current.member_id)])
 
 
-def _needs_keeping(config: Config, chain: Chain, now: float, every: float) -> bool:
-    """Return whether ``keep`` has work: a repository is configured, pruning is due, or the chain has no base snapshot.
+def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
+    """Return whether maintenance is due: for a restic repository, for pruning, or for a missing base snapshot.
 
     Pruning is due only once an hour, because finding the old pieces in an archive of 90 days takes seconds.
     """
-    return names_repository(os.environ) or now % _CLEANING < every or not has_base(config, chain)
+    return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
 
 def period(config: Config, chain: Chain) -> float:
@@ -351,7 +352,7 @@ def period(config: Config, chain: Chain) -> float:
     minute.
     """
     every: float = config.values["log_every"]
-    return every if has_base(config, chain) else min(every, _TURN)
+    return every if has_base(config, chain) else min(every, _INITIAL_PERIOD_SECONDS)
 
 
 def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
@@ -364,7 +365,7 @@ def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
     return any(is_base(snapshot, chain) for snapshot in taken if not stored or snapshot.problem != RESTORED_FROM)
 
 
-def shifted(turn: int, voters: int) -> int:
+def rotate_turn(turn: int, voters: int) -> int:
     """Shift a turn number by one for each completed round of ``voters`` turns, so that the order of members rotates.
 
     On a busy machine, a member may run only in every third period, and could otherwise always miss its turn.
@@ -385,10 +386,10 @@ def next_period(now: float, every: float, offset: float) -> float:
 def _verify_space(directory: str) -> None:
     """Create the backup directory if needed, and raise ``SnapshotError`` if too little space is left for etcd."""
     make_directory(directory)
-    verify_free(directory, _RESERVE, "etcd on the disk of the WAL archive", SnapshotError, SHORTEN)
+    verify_free(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
 
-def _sweep(directory: str, member_id: str) -> None:
+def _remove_partial_files(directory: str, member_id: str) -> None:
     """Remove the partial files that a killed archiver of this member has left.
 
     Other members may share the directory.
@@ -416,8 +417,8 @@ def report(config: Config, current: Archive) -> list[Chain]:
         "gap_timestamp_seconds": own[-1].pieces[0].until if len(own) > 1 else 0,
         "interval_seconds": config.values["log_every"],
     }
-    if names_repository(os.environ):
-        mark = os.path.join(directory_of(backups, cluster), _STORED + current.member_id)
+    if is_repository_configured(os.environ):
+        mark = os.path.join(directory_of(backups, cluster), _STORED_MARKER_PREFIX + current.member_id)
         values["stored_timestamp_seconds"] = written_at(mark)
     write_gauges(config.values, "log_archive", values, current.cluster_id)
     return own
@@ -440,14 +441,14 @@ def keep(config: Config, member_id: str) -> str:
     with contextlib.suppress(SnapshotError):  # the member has lost its data
         present = find_present_chain(own, config.places[0])
         own.sort(key=lambda chain: chain is present)
-    repository = Restic(cluster, os.environ) if names_repository(os.environ) else None
+    repository = Restic(cluster, os.environ) if is_repository_configured(os.environ) else None
     needs_base = not has_base(config, own[-1], stored=repository is not None)
     if not needs_base and not repository:
         return ""
-    programs = scheduled_programs(config.path, config.values)
+    programs = scheduled_binaries(config.path, config.values)
     turn = int((now - config.values["offset"]) // period(config, own[-1]))
     seen = Cluster(programs)
-    if not seen.is_next(shifted(turn, seen.voters)):
+    if not seen.is_next(rotate_turn(turn, seen.voters)):
         return ""
     done = back_up(config.values, programs, seen.voters) if needs_base else ""
     if repository:
@@ -457,7 +458,9 @@ def keep(config: Config, member_id: str) -> str:
         with storing(repository, programs, note, metrics=config.values):
             message = store_archive(repository, directory, own, seen.ids, expired_before=expired_before)
         done = "\n".join(filter(None, (done, message)))
-        write_whole(os.path.join(directory, _STORED + member_id), "", 0o644)  # the metrics report its modification time
+        write_whole(
+            os.path.join(directory, _STORED_MARKER_PREFIX + member_id), "", 0o644
+        )  # the metrics report its modification time
     return done
 
 
@@ -473,9 +476,9 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name
     all_chains = chains(backups, cluster)
     cluster_ids = {chain.cluster_id for chain in all_chains}
-    for chain in (*all_chains, *former_chains(backups, cluster, cluster_ids)):
-        remove(outdated(chain, taken, now))
-    remove(replaced(backups, cluster, now - _REPLACED))
+    for chain in (*all_chains, *chains_before_rename(backups, cluster, cluster_ids)):
+        remove(outdated_pieces(chain, taken, now))
+    remove(replaced_pieces(backups, cluster, now - _KEEP_REPLACED_SECONDS))
     return all_chains
 
 
@@ -530,7 +533,11 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
         except (Gap, SnapshotError, OSError) as error:
             if isinstance(error, OSError) and error.errno == errno.EROFS:
                 raise
-            if isinstance(error, SnapshotError) and error.remedy == SHORTEN and began - cleaned > _TURN:
+            if (
+                isinstance(error, SnapshotError)
+                and error.remedy == NO_SPACE_REMEDY
+                and began - cleaned > _INITIAL_PERIOD_SECONDS
+            ):
                 cleaned = began  # otherwise only `keep` removes pieces, and it only runs after a piece was written
                 remove_outdated(config, time.time())
             text = (
@@ -538,12 +545,12 @@ def archive_always(config: Config, stopping: threading.Event) -> None:
                 if isinstance(error, Gap)
                 else str(error)
             )
-            has_worked = time.monotonic() - began > _RETRY
+            has_worked = time.monotonic() - began > _MAX_RETRY_SECONDS
             if text != told or has_worked:
                 told = text
                 _print(text)
             # Retry almost at once, for example after a restore, and back off if the retry fails too.
-            pause = _LOOK if has_worked else min(2 * pause, _RETRY) or _LOOK
+            pause = _POLL_SECONDS if has_worked else min(2 * pause, _MAX_RETRY_SECONDS) or _POLL_SECONDS
             stopping.wait(pause)
 
 

@@ -16,7 +16,7 @@ from ..._core.duration import duration_text
 from ..._core.identity import Identity, own_among
 from ..snapshot.order import Age, RaftState, sort_newest_first
 
-_NEW = 43200.0  # a cluster counts as new for at least this long
+_NEW_CLUSTER_SECONDS = 43200.0  # a cluster counts as new for at least this long
 
 
 @dataclasses.dataclass(frozen=True)
@@ -76,4 +76,8 @@ def replaced(new: Candidate, others: t.Iterable[Candidate]) -> list[Candidate]:
     backups cover less than 12 hours, or less than half of the time that the other cluster's backups cover.
     """
     age = new.last - new.first
-    return [other for other in others if other.last < new.first and age < max((other.last - other.first) / 2, _NEW)]
+    return [
+        other
+        for other in others
+        if other.last < new.first and age < max((other.last - other.first) / 2, _NEW_CLUSTER_SECONDS)
+    ]

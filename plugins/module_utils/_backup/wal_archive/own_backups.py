@@ -17,9 +17,9 @@ import typing as t
 from ..._core.identity import Identity, known_ids
 from ..._machine.files import verify_free
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
-from ..snapshot.files import Snapshot, SnapshotError, of_cluster, snapshots, space_for
+from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, snapshots, space_for
 from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
-from ..snapshot.restic import Entry, Restic, content, numbers_in
+from ..snapshot.restic import Entry, Restic, numbers_in, parse_json_output
 from .candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
 from .pieces import directory_of
 from .stored import Kept
@@ -27,7 +27,7 @@ from .stored_logs import StoredLog, logs_to_read, parse_log
 
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
 # how many descriptions are read for entries without a raft state; entries dated in the future do not count
-_COMPARED = 3
+_MAX_DESCRIPTIONS = 3
 
 
 class Listed(t.NamedTuple):
@@ -106,7 +106,7 @@ class OwnBackups(Restic):
         for name, entries in entries_by_name.items():
             if name == self._cluster:
                 found += self._candidates(entries)
-            elif any(_member_of(entry) in self._identity.members for entry in entries):
+            elif any(_member_name(entry) in self._identity.members for entry in entries):
                 found += [other for other in self._candidates(entries) if self._identity.is_same(other.identity)]
         now = time.time()
         return sorted(found, key=lambda each: (not is_in_future(each.last, now), each.last), reverse=True)
@@ -123,7 +123,7 @@ class OwnBackups(Restic):
         own = [candidate for candidate in found if owner is not None and is_of(candidate.identity, owner)]
         return own, [candidate for candidate in found if candidate not in own]
 
-    def _own(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
+    def _own_snapshots(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
         """Yield the snapshots among these entries that belong to the cluster.
 
         A cluster that has lost its data has no ID, so it is matched by the names and addresses of its members.
@@ -131,9 +131,9 @@ class OwnBackups(Restic):
         :raises SnapshotError: the cluster has no ID, and it is not certain which snapshots belong to it.
         """
         if self._identity.ids:
-            yield from of_cluster(self._identity.ids, map(self._known, newest_first))
+            yield from filter_by_cluster(self._identity.ids, map(self._snapshot_with_ids, newest_first))
             return
-        taken = [(Kept((), (snapshot,)).identity, snapshot) for snapshot in self._identified(newest_first)]
+        taken = [(Kept((), (snapshot,)).identity, snapshot) for snapshot in self._snapshots_with_members(newest_first)]
         owner = owner_among(self._identity, [identity for identity, _snapshot in taken])
         if taken and owner is None:
             found = clusters_text(self._candidates(newest_first), time.time())
@@ -148,18 +148,18 @@ class OwnBackups(Restic):
         """
         ends: dict[str, list[Entry]] = {}
         for entry in newest_first:
-            if not self._tagged(entry).ids:
-                ends.setdefault(_member_of(entry), [entry, entry])[1] = entry
+            if not self._snapshot_from_tags(entry).ids:
+                ends.setdefault(_member_name(entry), [entry, entry])[1] = entry
         read = [entry["id"] for pair in ends.values() for entry in pair]
-        chosen = [entry for entry in newest_first if entry["id"] in read or self._tagged(entry).ids]
+        chosen = [entry for entry in newest_first if entry["id"] in read or self._snapshot_from_tags(entry).ids]
         return candidates(
             [
                 Candidate(one.cluster, Kept((), (one,)).identity, one.time, one.time, one.revision)
-                for one in self._identified(chosen)
+                for one in self._snapshots_with_members(chosen)
             ]
         )
 
-    def _identified(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
+    def _snapshots_with_members(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
         """Yield a snapshot for each entry, including the members of its cluster.
 
         Only the description file lists the members, so one description is read for each cluster and reused for its
@@ -168,14 +168,14 @@ class OwnBackups(Restic):
         read: list[Snapshot] = []
         now = time.time()
         for entry in newest_first:
-            tagged = self._tagged(entry)
+            tagged = self._snapshot_from_tags(entry)
             ids = set(known_ids(tagged.ids))
             of_same = [snapshot for snapshot in read if not ids.isdisjoint(snapshot.ids)]
             same = next(iter(of_same), None)
             # A snapshot dated in the future must not represent its cluster, so read the next description for its
             # revision.
             if same is None or not any(tagged.revision or not is_in_future(each.time, now) for each in of_same):
-                read.append(self._described(entry))
+                read.append(self._read_description(entry))
                 yield read[-1]
             else:
                 yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
@@ -188,10 +188,10 @@ class OwnBackups(Restic):
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
         entries = {entry["id"]: entry for entry in self._latest_first()}
-        own = (_listed(snapshot, entries[snapshot.path]) for snapshot in self._own(list(entries.values())))
+        own = (_listed(snapshot, entries[snapshot.path]) for snapshot in self._own_snapshots(list(entries.values())))
         if before is not None:
             return (each for each in own if each.snapshot.time <= before)
-        return iter(sort_newest_first(self._comparable(own, entries), _age_of))
+        return iter(sort_newest_first(self._comparable(own, entries), _snapshot_age))
 
     def _comparable(self, own: t.Iterable[Listed], entries: t.Mapping[str, Entry]) -> list[Listed]:
         """Return the snapshots that may have the newest state.
@@ -206,13 +206,13 @@ class OwnBackups(Restic):
             found[entry["id"]] = each
             if not numbers_in(entry) and not each.snapshot.size:  # only a description has the size
                 with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
-                    found[entry["id"]] = _listed(self._described(entry), entry)
+                    found[entry["id"]] = _listed(self._read_description(entry), entry)
             compared += not is_in_future(each.snapshot.time, now)
-            if compared == _COMPARED:
+            if compared == _MAX_DESCRIPTIONS:
                 break
         ids = {cluster_id for each in found.values() for cluster_id in each.snapshot.ids}
-        with_state = (self._tagged(entry) for entry in entries.values() if numbers_in(entry))
-        for snapshot in of_cluster(ids, with_state):
+        with_state = (self._snapshot_from_tags(entry) for entry in entries.values() if numbers_in(entry))
+        for snapshot in filter_by_cluster(ids, with_state):
             found.setdefault(snapshot.path, _listed(snapshot, entries[snapshot.path]))
         return list(found.values())
 
@@ -273,7 +273,7 @@ class OwnBackups(Restic):
         :raises Refused: too little space would be left for a member on the same disk.
         :raises SnapshotError: restic failed, or the entry contains something other than plain files and directories.
         """
-        size = content(self._call("stats", "--json", "--no-lock", entry))["total_size"]
+        size = parse_json_output(self._call("stats", "--json", "--no-lock", entry))["total_size"]
         os.makedirs(directory, exist_ok=True)
         verify_free(directory, space_for(size), "a restore from the restic repository")
         self._call("restore", entry, "--target", directory, "--no-lock")
@@ -289,11 +289,11 @@ def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
     return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
 
 
-def _age_of(listed: Listed) -> Age:
+def _snapshot_age(listed: Listed) -> Age:
     """Return the values by which a listed snapshot is ordered."""
     return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
 
 
-def _member_of(entry: Entry) -> str:
+def _member_name(entry: Entry) -> str:
     """Return the member name in the snapshot file name of an entry, or an empty string if there is none."""
     return next((match[1] for match in map(_MEMBER.search, entry["paths"]) if match), "")

@@ -40,13 +40,13 @@ from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, move_whole, remove_file
 from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, plain_name
 
-_LOGS = ".log"
-_STAMP = "%Y%m%dT%H%M%SZ"
+_ARCHIVE_SUFFIX = ".log"
+_TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _CHAIN = re.compile(r"(\d{8}T\d{6}Z)-([0-9a-f]+)-([0-9a-f]+)\Z")
 _PIECE = re.compile(r"(\d{8})-(\d{8}T\d{6}Z)-([0-9a-f]+)(?:-([0-9a-f]+))?\.gz\Z")
-_GROWING = 86400.0  # a chain without a new piece for this long has ended
-_HOUR = len("20261221T14")
-_UNCOMMITTED = 120.0  # a leader without a quorum accepts entries for one election timeout, at most 50 s
+_CHAIN_IDLE_SECONDS = 86400.0  # a chain without a new piece for this long has ended
+_HOUR_PREFIX_LENGTH = len("20261221T14")
+_MAX_UNCOMMITTED_SECONDS = 120.0  # a leader without a quorum accepts entries for one election timeout, at most 50 s
 
 
 @dataclasses.dataclass(frozen=True)
@@ -113,7 +113,7 @@ class Content:
 
 def directory_of(backups: str, cluster: str) -> str:
     """Return the directory of a cluster's WAL archive inside the backup directory ``backups``."""
-    return os.path.join(backups, f"{plain_name(cluster)}{_LOGS}")
+    return os.path.join(backups, f"{plain_name(cluster)}{_ARCHIVE_SUFFIX}")
 
 
 def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
@@ -123,29 +123,33 @@ def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
 
 def stamp_of(moment: float) -> str:
     """Format seconds since the epoch as the UTC timestamp of file names, such as ``20261221T143000Z``."""
-    return time.strftime(_STAMP, time.gmtime(moment))
+    return time.strftime(_TIMESTAMP_FORMAT, time.gmtime(moment))
 
 
-def _moment_of(stamp: str) -> float:
+def _parse_timestamp(stamp: str) -> float:
     """Convert the timestamp in a piece's name to seconds since the epoch.
 
     An archive of a week has ten thousand pieces, so the slow ``strptime`` is called only once for each hour.
     """
-    return _beginning_of(stamp[:_HOUR]) + 60.0 * int(stamp[_HOUR : _HOUR + 2]) + int(stamp[_HOUR + 2 : _HOUR + 4])
+    return (
+        _parse_hour(stamp[:_HOUR_PREFIX_LENGTH])
+        + 60.0 * int(stamp[_HOUR_PREFIX_LENGTH : _HOUR_PREFIX_LENGTH + 2])
+        + int(stamp[_HOUR_PREFIX_LENGTH + 2 : _HOUR_PREFIX_LENGTH + 4])
+    )
 
 
 @functools.lru_cache(maxsize=1)
-def _beginning_of(hour: str) -> int:
+def _parse_hour(hour: str) -> int:
     """Convert an hour such as ``20261221T14`` to seconds since the epoch."""
-    return calendar.timegm(time.strptime(hour, _STAMP[: -len("%M%SZ")]))
+    return calendar.timegm(time.strptime(hour, _TIMESTAMP_FORMAT[: -len("%M%SZ")]))
 
 
 def chains(backups: str, cluster: str) -> tuple[Chain, ...]:
     """List all chains of a cluster, ordered by their end time. A missing piece splits a chain in two."""
-    return _chains_in(directory_of(backups, cluster))
+    return _list_chains(directory_of(backups, cluster))
 
 
-def former_chains(backups: str, cluster: str, cluster_ids: t.Container[str]) -> tuple[Chain, ...]:
+def chains_before_rename(backups: str, cluster: str, cluster_ids: t.Container[str]) -> tuple[Chain, ...]:
     """List the chains with one of ``cluster_ids`` that were archived under another name, before a rename."""
     others = [chains for name, chains in chains_by_name(backups).items() if name != plain_name(cluster)]
     return tuple(chain for of_name in others for chain in of_name if chain.cluster_id in cluster_ids)
@@ -153,23 +157,23 @@ def former_chains(backups: str, cluster: str, cluster_ids: t.Container[str]) -> 
 
 def chains_by_name(backups: str) -> dict[str, tuple[Chain, ...]]:
     """List all chains in the backup directory, by cluster name in the form that file names use."""
-    names = [name for name in list_directory(backups) if name.endswith(_LOGS)]
-    return {name[: -len(_LOGS)]: _chains_in(os.path.join(backups, name)) for name in names}
+    names = [name for name in list_directory(backups) if name.endswith(_ARCHIVE_SUFFIX)]
+    return {name[: -len(_ARCHIVE_SUFFIX)]: _list_chains(os.path.join(backups, name)) for name in names}
 
 
-def _chains_in(directory: str) -> tuple[Chain, ...]:
+def _list_chains(directory: str) -> tuple[Chain, ...]:
     """List the chains in the directory of a WAL archive, ordered by their end time."""
     parts = []
     for name in list_directory(directory):
         match = _CHAIN.match(name)
         if match is not None:
-            by_number = {piece.number: piece for piece in _pieces(os.path.join(directory, name))}
+            by_number = {piece.number: piece for piece in _list_pieces(os.path.join(directory, name))}
             pieces = [by_number[number] for number in sorted(by_number)]
-            parts += [Chain(match.group(2), match.group(3), part) for part in without_gaps(pieces)]
+            parts += [Chain(match.group(2), match.group(3), part) for part in split_at_gaps(pieces)]
     return tuple(sorted(parts, key=lambda chain: chain.pieces[-1].until))
 
 
-def replaced(backups: str, cluster: str, before: float) -> list[Piece]:
+def replaced_pieces(backups: str, cluster: str, before: float) -> list[Piece]:
     """List the pieces that a later piece with the same number has replaced, and that are older than ``before``.
 
     More recent replaced pieces are omitted, because a restore may be reading them.
@@ -177,12 +181,12 @@ def replaced(backups: str, cluster: str, before: float) -> list[Piece]:
     directory = directory_of(backups, cluster)
     pieces = []
     for name in filter(_CHAIN.match, list_directory(directory)):
-        of_chain = _pieces(os.path.join(directory, name))
+        of_chain = _list_pieces(os.path.join(directory, name))
         pieces += [piece for piece, following in zip(of_chain, of_chain[1:]) if piece.number == following.number]
     return [piece for piece in pieces if piece.until < before]
 
 
-def _pieces(chain: str) -> list[Piece]:
+def _list_pieces(chain: str) -> list[Piece]:
     """List all pieces in the directory of a chain, sorted by number and time."""
     pieces = []
     for hour in list_directory(chain):
@@ -192,11 +196,11 @@ def _pieces(chain: str) -> list[Piece]:
             if match is not None:
                 number, stamp, last, raft = match.groups()
                 indexes = int(last, 16), int(raft, 16) if raft else None
-                pieces.append(Piece(f"{folder}/{name}", int(number), _moment_of(stamp), *indexes))
+                pieces.append(Piece(f"{folder}/{name}", int(number), _parse_timestamp(stamp), *indexes))
     return sorted(pieces, key=lambda piece: (piece.number, piece.until))
 
 
-def without_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
+def split_at_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
     """Split pieces that are sorted by number into runs of consecutive numbers."""
     numbered = itertools.groupby(enumerate(pieces), key=lambda item: item[1].number - item[0])
     return [tuple(piece for _position, piece in part) for _offset, part in numbered]
@@ -217,18 +221,18 @@ def index_at(pieces: t.Sequence[Piece], moment: float) -> int | None:
     return next(last_before, None)
 
 
-def raft_before(pieces: t.Iterable[Piece], index: int) -> Piece | None:
+def find_raft_snapshot_piece(pieces: t.Iterable[Piece], index: int) -> Piece | None:
     """Return the piece with the newest raft snapshot at or before ``index``, or ``None`` if there is none."""
     candidates = [(piece.raft, piece) for piece in pieces if piece.raft is not None and piece.raft <= index]
     return max(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
-def needed_after(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
+def pieces_to_replay(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
     """Return the pieces to replay on a database that has applied all entries up to ``index``.
 
     The replay starts at the newest raft snapshot up to that index. The result is empty if the pieces begin too late.
     """
-    start = raft_before(pieces, index)
+    start = find_raft_snapshot_piece(pieces, index)
     if start is None:
         return ()
     covered = [position for position, piece in enumerate(pieces) if piece.last <= (start.raft or 0)]
@@ -239,7 +243,7 @@ def needed_after(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
 
 def can_begin(pieces: t.Sequence[Piece]) -> bool:
     """Return whether these pieces could be replayed on a snapshot that is taken now."""
-    return bool(needed_after(pieces, pieces[-1].last))
+    return bool(pieces_to_replay(pieces, pieces[-1].last))
 
 
 def is_base(snapshot: Snapshot, chain: Chain) -> bool:
@@ -251,7 +255,7 @@ def _needed_for_base(snapshot: Snapshot, chain: Chain) -> tuple[Piece, ...]:
     """Return the pieces to replay on a snapshot, or an empty tuple if the chain cannot be replayed on it."""
     if snapshot.cluster_id != chain.cluster_id:
         return ()
-    return needed_after(chain.pieces, _index_of_base(snapshot, chain))
+    return pieces_to_replay(chain.pieces, _index_of_base(snapshot, chain))
 
 
 def _index_of_base(snapshot: Snapshot, chain: Chain) -> int:
@@ -306,17 +310,17 @@ def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float],
     return tuple(merged)
 
 
-def outdated(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
+def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
     """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
 
     A chain without a base snapshot is kept until it has not grown for a day, because it may be waiting for its first
     snapshot. A chain that starts at the bootstrap is kept completely for its first day.
     """
-    if chain.is_whole and now - chain.pieces[0].until < _GROWING:
+    if chain.is_whole and now - chain.pieces[0].until < _CHAIN_IDLE_SECONDS:
         return ()
     base = first_base(chain, taken)
     if base is None:
-        return () if now - chain.pieces[-1].until < _GROWING else chain.pieces
+        return () if now - chain.pieces[-1].until < _CHAIN_IDLE_SECONDS else chain.pieces
     # A snapshot from a clock that was behind looks like the oldest snapshot, so the lowest revision counts, too.
     until = chain.pieces[-1].until
     by_revision = sorted(
@@ -332,7 +336,7 @@ def _first_kept(base: Snapshot, chain: Chain) -> int:
     # Keep one more piece, because its last index shows where the next piece begins.
     first = _needed_for_base(base, chain)[0].number - 1
     # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
-    with_raft_snapshot = raft_before(chain.pieces, _index_of_base(base, chain))
+    with_raft_snapshot = find_raft_snapshot_piece(chain.pieces, _index_of_base(base, chain))
     return first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
 
 
@@ -343,9 +347,9 @@ def intact(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: f
     """
     parts = []
     for chain in all_chains:
-        damaged = set(itertools.filterfalse(_is_whole, _needed_for(chain, taken, moment)))
+        damaged = set(itertools.filterfalse(_is_intact, _needed_for(chain, taken, moment)))
         whole = [piece for piece in chain.pieces if piece not in damaged]
-        parts += [dataclasses.replace(chain, pieces=part) for part in without_gaps(whole)]
+        parts += [dataclasses.replace(chain, pieces=part) for part in split_at_gaps(whole)]
     return tuple(parts)
 
 
@@ -370,7 +374,7 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
     :raises OSError: the piece could not be written. No file is left behind.
     """
     stamp = stamp_of(piece.until)
-    folder = os.path.join(chain, stamp[:_HOUR])
+    folder = os.path.join(chain, stamp[:_HOUR_PREFIX_LENGTH])
     os.makedirs(folder, mode=0o700, exist_ok=True)
     raft = "" if piece.raft is None else f"-{piece.raft:x}"
     path = os.path.join(folder, f"{piece.number:08}-{stamp}-{piece.last:x}{raft}.gz")
@@ -390,11 +394,11 @@ def read_content(path: str) -> Content:
 
     :raises SnapshotError: the piece is damaged.
     """
-    with _opened(path) as stream:
-        return _content_of(stream.readline())
+    with _open_piece(path) as stream:
+        return _parse_content(stream.readline())
 
 
-def _is_whole(piece: Piece) -> bool:
+def _is_intact(piece: Piece) -> bool:
     """Return whether a piece can be read completely and has a valid checksum."""
     try:
         read_piece(piece.path)
@@ -408,12 +412,12 @@ def read_piece(path: str) -> tuple[Content, bytes]:
 
     :raises SnapshotError: the piece is damaged.
     """
-    with _opened(path) as stream:
-        return _content_of(stream.readline()), stream.read()
+    with _open_piece(path) as stream:
+        return _parse_content(stream.readline()), stream.read()
 
 
 @contextlib.contextmanager
-def _opened(path: str) -> t.Iterator[t.IO[bytes]]:
+def _open_piece(path: str) -> t.Iterator[t.IO[bytes]]:
     """Open a piece for reading, and convert read and parse errors in the ``with`` block to ``SnapshotError``."""
     try:
         with gzip.open(path) as stream:
@@ -422,7 +426,7 @@ def _opened(path: str) -> t.Iterator[t.IO[bytes]]:
         raise SnapshotError(f"{path} is damaged: {error}. Later points in time need a newer snapshot.") from error
 
 
-def _content_of(line: bytes) -> Content:
+def _parse_content(line: bytes) -> Content:
     """Parse the JSON header line of a piece."""
     stored = json.loads(line)
     moments = tuple((moment, index) for moment, index in stored.pop("moments"))
@@ -442,7 +446,10 @@ def reached_at(pieces: t.Sequence[Piece], moment: float) -> int:
     within = [position for position, (begin, end) in spans if moment <= end and (begin < moment or end < begin)]
     containing = within[-1] if within else len(pieces) - 1
     _verify_times(pieces[max(containing - 1, 0) : containing + 1], moment)
-    kept = min(_beginnings(pieces[containing + 1 :], moment + _UNCOMMITTED), default=pieces[-1].last + 1) - 1
+    kept = (
+        min(_first_indexes(pieces[containing + 1 :], moment + _MAX_UNCOMMITTED_SECONDS), default=pieces[-1].last + 1)
+        - 1
+    )
     for piece in reversed(pieces[: containing + 1]):
         content = read_content(piece.path)
         reached = [index for since, index in content.moments if since <= moment]
@@ -483,12 +490,14 @@ def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
     return lowest, min((revision + max(distance, 0) for revision, distance in distances), default=0)
 
 
-def committed(piece: Piece, following: t.Iterable[Piece]) -> int:
+def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:
     """Return the highest raft index up to the end of ``piece`` that the ``following`` pieces do not overwrite."""
-    return min([piece.last, *(first - 1 for first in _beginnings(following, piece.until + _UNCOMMITTED))])
+    return min(
+        [piece.last, *(first - 1 for first in _first_indexes(following, piece.until + _MAX_UNCOMMITTED_SECONDS))]
+    )
 
 
-def _beginnings(pieces: t.Iterable[Piece], until: float) -> t.Iterator[int]:
+def _first_indexes(pieces: t.Iterable[Piece], until: float) -> t.Iterator[int]:
     """Yield the lowest index of each piece with entries, up to and including the first such piece after ``until``."""
     for piece in pieces:
         first = read_content(piece.path).first

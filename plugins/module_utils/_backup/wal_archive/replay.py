@@ -23,44 +23,54 @@ from ..._data_directory.wal_record import (
     METADATA,
     SNAPSHOT,
     STATE,
-    bridge,
     crc32c,
     encoded,
     fields,
+    filler_frame,
     frame,
     message,
     number,
 )
-from ..._data_directory.wal_tail import adapted, is_raft_snapshot_name, is_whole_raft_snapshot, raft_snapshot
+from ..._data_directory.wal_tail import (
+    adapt_for_replay,
+    is_raft_snapshot_name,
+    is_whole_raft_snapshot,
+    newest_raft_snapshot,
+)
 from ..._machine.files import verify_free
 from ..._machine.owner_files import copy_stream, open_file, read_file
 from ..._machine.progress import IDLE_SERVER, PATIENCE, Progress
 from ..snapshot.binaries import Programs
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
 from ..snapshot.server import Hash, TemporaryServer, serving
-from .pieces import Content, Piece, committed, read_content, read_piece
+from .pieces import Content, Piece, committed_index, read_content, read_piece
 
 PORTION = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
-_STRANGER = 1  # a member ID that no cluster has
-_LEADERLESS = 20  # a longer time would extend the shorter leases among the last entries
-_RESERVE = 256 << 20  # left free for a member on the same disk
+_UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
+_LEADERLESS_SECONDS = 20  # a longer time would extend the shorter leases among the last entries
+_RESERVE_BYTES = 256 << 20  # left free for a member on the same disk
 # etcd may need these settings to start with a member's data. They have no other effect on the replay.
-_TOLERANT: dict[str, t.Any] = {"ETCD_MAX_LEARNERS": str(1 << 20), "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE": "true"}
-_SKIP = "write-only-skip-check"  # lets etcd 3.6 start with data that still has v2 keys
-_PAUSE = 0.05
+_TOLERANT_SETTINGS: dict[str, t.Any] = {
+    "ETCD_MAX_LEARNERS": str(1 << 20),
+    "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE": "true",
+}
+_SKIP_V2_CHECK = "write-only-skip-check"  # lets etcd 3.6 start with data that still has v2 keys
+_POLL_SECONDS = 0.05
 
 
-def replayed(programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str) -> Hash:
+def replay_archive(
+    programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str
+) -> Hash:
     """Create ``data_dir`` by replaying archived pieces on a snapshot up to ``index``. Return the hash of the result.
 
-    See ``begin`` and ``lay_out`` for the parameters.
+    See ``begin`` and ``write_next_portion`` for the parameters.
 
     :raises SnapshotError: a file is damaged, or etcd does not start with the data.
     """
     begin(base, raft, data_dir)
     while True:
-        reached = lay_out(data_dir, pieces, index)
+        reached = write_next_portion(data_dir, pieces, index)
         with applied(programs, data_dir, reached) as server:
             if reached == index:
                 return server.hash()
@@ -89,16 +99,16 @@ def begin(base: str, raft: Piece, data_dir: str) -> None:
             stream.write(bytes.fromhex(content.raft_data))
 
 
-def _adapted(_piece: Piece, content: Content, records: bytes) -> bytes:
-    """Return a piece's records without metadata records and v2 requests. This is the default for ``lay_out``."""
-    return adapted(records, content.checksum, bytes.fromhex(content.metadata))
+def _adapt_piece(_piece: Piece, content: Content, records: bytes) -> bytes:
+    """Return a piece's records without metadata records and v2 requests, see ``adapt_for_replay``."""
+    return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata))
 
 
-def lay_out(
+def write_next_portion(
     data_dir: str,
     pieces: t.Sequence[Piece],
     index: int,
-    adapt: t.Callable[[Piece, Content, bytes], bytes] = _adapted,
+    adapt: t.Callable[[Piece, Content, bytes], bytes] = _adapt_piece,
     end: Piece | None = None,
 ) -> int:
     """Replace the WAL in ``data_dir`` with the next portion of the pieces, committed up to ``index`` at most.
@@ -113,7 +123,7 @@ def lay_out(
     database, log = os.path.join(data_dir, "member", "snap"), os.path.join(data_dir, "member", "wal")
     shutil.rmtree(log, ignore_errors=True)
     os.makedirs(log, mode=0o700)
-    mark = _mark(os.path.join(database, raft_snapshot(database)[0]))
+    mark = _snapshot_record(os.path.join(database, newest_raft_snapshot(database)[0]))
     begun = number(mark[1])
     covered = [position for position, piece in enumerate(pieces) if piece.last <= begun]
     rest = pieces[covered[-1] + 1 if covered else 0 :] or pieces[-1:]
@@ -122,11 +132,11 @@ def lay_out(
         for following, piece in enumerate(rest, 1):
             content, records = read_piece(piece.path)
             if piece is rest[0]:
-                stream.write(_head(content, mark))
+                stream.write(_wal_header(content, mark))
             stream.write(adapt(piece, content, records))
             term, checksum, size = max(term, content.term), content.position[3], size + len(records)
             if (size >= PORTION or piece is end) and rest[following:]:
-                last = committed(piece, rest[following:])
+                last = committed_index(piece, rest[following:])
                 if begun + 2 < last < index:
                     break
         else:
@@ -152,13 +162,13 @@ def applied(
     :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
     """
     database = os.path.join(data_dir, "member", "snap")
-    skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP} if programs.knows(_SKIP) else {}
+    skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.knows(_SKIP_V2_CHECK) else {}
     with serving(
         programs,
         data_dir,
-        leaderless=_LEADERLESS if alone else 0,
+        leaderless=_LEADERLESS_SECONDS if alone else 0,
         ETCD_SNAPSHOT_COUNT="1",
-        **_TOLERANT,
+        **_TOLERANT_SETTINGS,
         **skips,
         **settings,
     ) as server:
@@ -166,7 +176,7 @@ def applied(
         while not _has_snapshot(database, index):
             server.verify_running(progress)
             _verify_space(data_dir)
-            time.sleep(_PAUSE)
+            time.sleep(_POLL_SECONDS)
         yield server
 
 
@@ -175,18 +185,18 @@ def _verify_space(directory: str, needed: int = 0) -> None:
 
     :raises SnapshotError: there is not enough space.
     """
-    verify_free(directory, needed + _RESERVE, "replaying the WAL", SnapshotError)
+    verify_free(directory, needed + _RESERVE_BYTES, "replaying the WAL", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:
     """Return whether the directory ``database`` has a complete raft snapshot at or after ``index``. 0 needs none."""
-    name, reached = raft_snapshot(database)
+    name, reached = newest_raft_snapshot(database)
     if reached < index or not name:
         return not index
     return is_whole_raft_snapshot(read_file(os.path.join(database, name)))
 
 
-def _mark(raft: str) -> dict[int, int | bytes]:
+def _snapshot_record(raft: str) -> dict[int, int | bytes]:
     """Return the fields of the WAL record for the raft snapshot file ``raft``: index, term and member IDs.
 
     If there is no such file, index and term are 0.
@@ -197,16 +207,16 @@ def _mark(raft: str) -> dict[int, int | bytes]:
     return {**mark, 3: message(metadata, 1)} if data else mark
 
 
-def _head(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
+def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
     """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow."""
     cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
-    metadata, raft = encoded({1: _STRANGER, 2: cluster_id}), encoded(mark)
+    metadata, raft = encoded({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encoded(mark)
     first = crc32c(metadata, content.checksum)
     return b"".join(
         (
             frame(CHECKSUM, b"", content.checksum),
             frame(METADATA, metadata, content.checksum),
             frame(SNAPSHOT, raft, first),
-            bridge(crc32c(raft, first), content.checksum),
+            filler_frame(crc32c(raft, first), content.checksum),
         )
     )

@@ -13,14 +13,14 @@ import typing as t
 
 from ..._core.identity import Identity, known_ids, peer_addresses
 from ..._data_directory.wal_tail import entries
-from ..snapshot.files import Snapshot, SnapshotError, of_cluster, plain_name, snapshots
+from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, plain_name, snapshots
 from ..snapshot.order import Age, read_state, sort_newest_first
 from .pieces import Chain, Piece, chains_by_name, reached_at, read_piece, revisions_at
 from .timeline import read_end
 
 # --- Group the backups in a directory by cluster. Clusters are distinguished by ID, whatever their names are ---
 
-_RENAMING = 3600.0  # the time within which all members of a renamed cluster use the new name
+_RENAME_WINDOW_SECONDS = 3600.0  # the time within which all members of a renamed cluster use the new name
 
 
 class Kept(t.NamedTuple):
@@ -55,7 +55,7 @@ def kept_of(backups: str, cluster: str, ids: t.Collection[str]) -> Kept:
     if len(clusters) > 1 and not ids:
         listed = ", ".join(kept.ids[0] for kept in clusters if kept.ids)
         raise SnapshotError(f"{backups} has backups of several clusters that are called {cluster}: {listed}.")
-    return _sorted(
+    return _sort_backups(
         [chain for kept in clusters for chain in kept.chains],
         [snapshot for kept in clusters for snapshot in kept.snapshots],
     )
@@ -70,7 +70,7 @@ def kept_clusters(backups: str, cluster: str) -> tuple[Kept, ...]:
     rest, chains = list(snapshots(backups)), chains_by_name(backups)
     clusters = []
     while rest:
-        own = list(of_cluster(rest[0].ids, rest)) or rest[:1]
+        own = list(filter_by_cluster(rest[0].ids, rest)) or rest[:1]
         clusters.append(({cluster_id for snapshot in own for cluster_id in snapshot.ids}, own))
         rest = [snapshot for snapshot in rest if snapshot not in own]
     of_snapshots = {cluster_id for ids, _own in clusters for cluster_id in ids}
@@ -92,14 +92,14 @@ def _under_any_name(
     # A snapshot from a WAL replay has no cluster ID. Its time is the restored point in time, not when it was created.
     spans += [(plain_name(each.cluster), each.time if each.cluster_id else math.inf, each.time) for each in taken]
     begun = min((since for other, since, _until in spans if other == name), default=-math.inf)
-    in_use = {other for other, _since, until in spans if other != name and until > begun + _RENAMING}
-    return _sorted(
+    in_use = {other for other, _since, until in spans if other != name and until > begun + _RENAME_WINDOW_SECONDS}
+    return _sort_backups(
         [chain for other, chain in own if other not in in_use],
         [snapshot for snapshot in taken if plain_name(snapshot.cluster) not in in_use],
     )
 
 
-def _sorted(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
+def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
     """Order chains and snapshots by raft state, as ``Kept`` requires."""
     newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
     if len(chains) > 1:
@@ -141,11 +141,11 @@ def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
             lowest, highest = revisions_at(pieces, index)
             highest = highest if moment <= pieces[-1].until else 0  # later entries may not be archived yet
             archived = sum(piece.until < moment for piece in pieces) + 1
-            return State(_term_of(pieces[:archived], index), index, (lowest, highest))
+            return State(_entry_term(pieces[:archived], index), index, (lowest, highest))
     return State()
 
 
-def _term_of(pieces: t.Sequence[Piece], index: int) -> int:
+def _entry_term(pieces: t.Sequence[Piece], index: int) -> int:
     """Return the term of the last written entry with this raft index, or 0 if the pieces have no such entry.
 
     :raises SnapshotError: a piece is damaged.

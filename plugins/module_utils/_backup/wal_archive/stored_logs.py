@@ -19,7 +19,7 @@ import typing as t
 from ..._core.duration import epoch_of
 from ..snapshot.files import SnapshotError
 from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
-from ..snapshot.restic import Entry, Restic, ids_in, numbers_in
+from ..snapshot.restic import Entry, Restic, numbers_in, tagged_cluster_ids
 from .pieces import Chain, read_content
 from .timeline import read_end
 
@@ -69,7 +69,7 @@ def parse_log(entry: Entry) -> StoredLog:
         id=entry["id"],
         member=",".join(sorted(tag for tag in tags if "=" not in tag)),
         timeline=next((tag for tag in tags if tag.startswith(_TIMELINE)), ""),
-        ids=ids_in(entry),
+        ids=tagged_cluster_ids(entry),
         stored_at=epoch_of(entry["time"]),
         end=LogEnd(*numbers[:size]) if len(numbers) >= size else None,
     )
@@ -79,6 +79,7 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
     """Return the last entry of each timeline of each member."""
 
     def order(log: StoredLog) -> tuple[int, bool, float]:
+        """Return a sort key that puts the last entry of a timeline last: by serial, then by a plausible time."""
         return log.end.serial if log.end else 0, not is_in_future(log.stored_at, now), log.stored_at
 
     return list({(log.member, log.timeline): log for log in sorted(logs, key=order)}.values())

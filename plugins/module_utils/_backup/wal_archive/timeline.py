@@ -41,7 +41,7 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
     return None
 
 
-def is_of_other_timeline(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
+def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
     """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
 
     There are three signs: the cluster had another revision at the snapshot's index; the member wrote the entry with

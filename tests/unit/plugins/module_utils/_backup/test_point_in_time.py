@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time as _moment
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
     able_to_read,
-    choose,
+    choose_replay,
     stored_moment,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
@@ -78,7 +78,7 @@ def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.Monke
 
     def chosen(*times: float) -> str | None:
         taken = [Snapshot(f"at {moment}", "etcd", "c2", "n1", "3.6.16", 7, moment, 1) for moment in times]
-        replay = choose([former, present], taken, None)
+        replay = choose_replay([former, present], taken, None)
         return None if replay is None else replay.base.path
 
     assert chosen(50.0) is None, "the snapshot itself is newer"

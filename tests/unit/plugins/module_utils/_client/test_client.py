@@ -201,7 +201,7 @@ def test_writes_at_once() -> None:
 
 
 def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_client, "MOST_KEYS", 3)
+    monkeypatch.setattr(_client, "MAX_KEYS", 3)
     monkeypatch.setattr(_client, "_PAGE", 2)
     cluster = FakeCluster()
     client = cluster.client("n1")
@@ -221,7 +221,7 @@ def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch
 
 
 def test_large_values_are_refused_before_all_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_client, "MOST_BYTES", 1 << 20)
+    monkeypatch.setattr(_client, "MAX_VALUE_BYTES", 1 << 20)
     monkeypatch.setattr(_client, "_PAGE", 1)
     cluster = FakeCluster()
     client = cluster.client("n1")

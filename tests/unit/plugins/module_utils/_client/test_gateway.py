@@ -22,9 +22,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write, connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import (
     GatewayTransport,
-    _unreachable,
+    _connection_error,
     error_of,
-    path_of,
+    gateway_path,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
@@ -80,7 +80,7 @@ KINDS: dict[str, type[ClientError]] = {
 
 
 def test_paths_of_calls() -> None:
-    assert {call: path_of(call) for call in PATHS} == PATHS
+    assert {call: gateway_path(call) for call in PATHS} == PATHS
 
 
 def test_recorded_versions() -> None:
@@ -420,7 +420,8 @@ def test_timeout_covers_slow_answers(length: bytes) -> None:
 def test_a_server_that_requires_a_certificate_closes_the_connection(error: Exception) -> None:
     """With TLS 1.3, there is no alert before the first request."""
     remedies = [
-        _unreachable("https://etcd1:2379", error, 5.0, identified=identified).remedy for identified in (False, True)
+        _connection_error("https://etcd1:2379", error, 5.0, identified=identified).remedy
+        for identified in (False, True)
     ]
     assert ["client_cert" in remedy for remedy in remedies] == [True, False]
 

@@ -19,7 +19,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import grpc as _grpc
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
-from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import failure_of
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import grpc_error
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, LibraryMissing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
@@ -69,7 +69,7 @@ _PREFIX = "failed to connect to all addresses; last error: UNKNOWN: ipv4:192.0.2
     ],
 )
 def test_failures(code: int, details: str, kind: type[ClientError]) -> None:
-    error = failure_of("http://h:2379", "Some/Call", code, details, 2.0)
+    error = grpc_error("http://h:2379", "Some/Call", code, details, 2.0)
     assert error.__class__ is kind
     assert error.endpoint == "http://h:2379"
     assert "http://h:2379" in error.message
@@ -84,7 +84,7 @@ def test_failures(code: int, details: str, kind: type[ClientError]) -> None:
 )
 def test_grpc_errors_have_the_same_classes_as_gateway_errors(code: int, details: str) -> None:
     through = error_of("http://h:2379", "Some/Call", 400, f'{{"code": {code}, "message": "{details}"}}')
-    direct = failure_of("http://h:2379", "Some/Call", code, details, 2.0)
+    direct = grpc_error("http://h:2379", "Some/Call", code, details, 2.0)
     assert (type(direct), str(direct), direct.details) == (type(through), str(through), through.details)
 
 
@@ -93,10 +93,10 @@ def bare(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[None]:
     """A Python without the libraries."""
     for name in ("etcd3", "etcd3.etcdrpc", "etcd3.etcdrpc.rpc_pb2", "grpc"):
         monkeypatch.setitem(sys.modules, name, None)
-    _grpc._grpc.cache_clear()
+    _grpc._import_grpc.cache_clear()
     _grpc._cached_messages.cache_clear()
     yield
-    _grpc._grpc.cache_clear()
+    _grpc._import_grpc.cache_clear()
     _grpc._cached_messages.cache_clear()
 
 
@@ -183,12 +183,12 @@ def test_grpc_libraries_of_the_role_are_found(tmp_path: Path, monkeypatch: pytes
     monkeypatch.setattr(_grpc, "_VENV", str(tmp_path))
     monkeypatch.setattr(sys, "path", [])
     monkeypatch.delitem(sys.modules, "grpc", raising=False)
-    _grpc._grpc.cache_clear()
+    _grpc._import_grpc.cache_clear()
     try:
-        assert _grpc._grpc().WHERE == "here"
+        assert _grpc._import_grpc().WHERE == "here"
         assert sys.path == [str(place)]
     finally:
-        _grpc._grpc.cache_clear()
+        _grpc._import_grpc.cache_clear()
         sys.modules.pop("grpc", None)
 
 

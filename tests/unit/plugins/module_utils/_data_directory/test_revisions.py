@@ -20,8 +20,8 @@ def revision(key: bytes, number: int, *, deleted: bool = False) -> KeyRevision:
 
 @pytest.mark.parametrize("length", [0, 1, 9, 10, 11, 95])
 def test_more_revisions_than_are_sorted_in_memory(monkeypatch: pytest.MonkeyPatch, length: int) -> None:
-    monkeypatch.setattr(revisions, "_SORTED", 10)
-    monkeypatch.setattr(revisions, "_READ", 3)
+    monkeypatch.setattr(revisions, "_REVISIONS_PER_SORT", 10)
+    monkeypatch.setattr(revisions, "_REVISIONS_PER_READ", 3)
     chance = random.Random(length)
     written = [revision(b"%d" % chance.randrange(20), number) for number in range(length)]
     assert list(by_key(iter(written))) == sorted(written)

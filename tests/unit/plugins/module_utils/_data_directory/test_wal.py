@@ -87,7 +87,7 @@ _FILES = st.lists(st.lists(_RECORDS, max_size=6), min_size=1, max_size=4)
 @pytest.mark.long
 @given(_FILES, st.sampled_from([16, 50, 1 << 20]))
 def test_the_last_entry_is_that_of_the_whole_log(files: list[list[Record]], block: int) -> None:
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_BLOCK", block):
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_BLOCK_BYTES", block):
         write(directory, files)
         assert _wal.last_entry(directory) == read_all(files)
 
@@ -97,7 +97,7 @@ def test_the_last_entry_is_that_of_the_whole_log(files: list[list[Record]], bloc
 def test_a_completed_log_has_all_entries_committed(files: list[list[Record]], unsynced: int) -> None:
     index = read_all(files)[1]
     states = [wal_record.fields(data) for kind, data in files[-1] if kind == wal_record.STATE]
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_UNSYNCED", unsynced):
+    with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_MAX_UNSYNCED_BYTES", unsynced):
         path = write(directory, files)
         if not index and not states:
             with pytest.raises(DataError, match="no entries"):

@@ -12,21 +12,21 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
     CHECKSUM,
     ENTRY,
-    bridge,
     crc32c,
+    decode_frame_length,
     encoded,
+    fast_crc32c,
     fields,
+    filler_frame,
     frame,
-    long_crc32c,
     number,
-    sizes_of,
 )
 
 _CHECKSUMS = st.integers(0, (1 << 32) - 1)
 
 
 def record_in(framed: bytes) -> dict[int, int | bytes]:
-    size, padding = sizes_of(int.from_bytes(framed[:8], "little"))
+    size, padding = decode_frame_length(int.from_bytes(framed[:8], "little"))
     assert len(framed) == 8 + size + padding
     assert len(framed) % 8 == 0
     return fields(framed[8 : 8 + size])
@@ -34,12 +34,12 @@ def record_in(framed: bytes) -> dict[int, int | bytes]:
 
 @given(st.binary(max_size=9), _CHECKSUMS)
 def test_both_checksums_are_equal(data: bytes, before: int) -> None:
-    assert long_crc32c(data, before) == crc32c(data, before)
+    assert fast_crc32c(data, before) == crc32c(data, before)
 
 
 @given(_CHECKSUMS, _CHECKSUMS)
 def test_a_bridge_has_a_valid_checksum_and_no_index(before: int, after: int) -> None:
-    record = record_in(bridge(before, after))
+    record = record_in(filler_frame(before, after))
     data = record[3]
     assert isinstance(data, bytes)
     assert (record[1], record[2], crc32c(data, before)) == (ENTRY, after, after)

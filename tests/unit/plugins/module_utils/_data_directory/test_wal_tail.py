@@ -24,22 +24,22 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     SNAPSHOT,
     STATE,
     crc32c,
+    decode_frame_length,
     encoded,
+    fast_crc32c,
     fields,
     frame,
-    long_crc32c,
     number,
-    sizes_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import (
     Gap,
-    Growth,
+    NewRecords,
     Position,
     beginning,
-    grown,
     is_valid,
     is_whole_raft_snapshot,
-    raft_snapshot,
+    newest_raft_snapshot,
+    read_new_records,
 )
 
 Record = t.Tuple[int, bytes]
@@ -66,7 +66,7 @@ def records_in(log: bytes, before: int) -> list[Record]:
     """The records, whose checksums are verified."""
     records, start = [], 0
     while start < len(log):
-        size, padding = sizes_of(int.from_bytes(log[start : start + 8], "little"))
+        size, padding = decode_frame_length(int.from_bytes(log[start : start + 8], "little"))
         record = fields(log[start + 8 : start + 8 + size])
         data = record.get(3, b"")
         assert isinstance(data, bytes)
@@ -98,12 +98,12 @@ def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) 
         collected, last = b"", 0
         for end in (*sorted(min(head + end, len(text)) for end in ends), len(text)):
             write(directory, 0, text[:end].ljust(len(text), b"\0"))
-            growth = grown(directory, position, last, 0)
+            growth = read_new_records(directory, position, last, 0)
             position, last = growth.position, growth.last or last
             collected += growth.records
         assert (position.end, position.checksum, last) == (len(text), checksum, len(sizes))
         assert is_valid(directory, position)
-        assert not grown(directory, position, last, 0).records
+        assert not read_new_records(directory, position, last, 0).records
     records = records_in(collected, 0)
     assert [record for record in records if record in entries] == entries
     assert not [kind for kind, _data in records if kind == SNAPSHOT], "etcd would look for their files"
@@ -127,7 +127,7 @@ def test_a_record_that_is_written_while_it_is_read_is_whole(tmp_path: Path, monk
     write(tmp_path, 0, text)
     start = beginning(str(tmp_path), 0)[0]
     monkeypatch.setattr(growth, "open", lambda path, _mode, **_more: Overtaken(path), raising=False)
-    records = records_in(grown(str(tmp_path), start, 0, 0).records, 0)
+    records = records_in(read_new_records(str(tmp_path), start, 0, 0).records, 0)
     assert [kind for kind, _data in records] == [CHECKSUM, METADATA, ENTRY, ENTRY]
 
 
@@ -135,11 +135,11 @@ def test_a_record_that_is_written_while_it_is_read_is_whole(tmp_path: Path, monk
 def test_only_the_end_of_a_log_is_verified(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """That takes longer than all else, and a log with large values may have 320 MiB."""
     write(tmp_path, 0, segment([entry(index, size=300_000) for index in (1, 2, 3)], 0)[0])
-    verify = mock.Mock(wraps=long_crc32c)
-    monkeypatch.setattr(growth, "long_crc32c", verify)
+    verify = mock.Mock(wraps=fast_crc32c)
+    monkeypatch.setattr(growth, "fast_crc32c", verify)
     position, last = beginning(str(tmp_path), 0)[0], 0
     while last < 3:
-        growth_read = grown(str(tmp_path), position, last, 0)
+        growth_read = read_new_records(str(tmp_path), position, last, 0)
         position, last = growth_read.position, max(last, growth_read.last)
     assert verify.call_count == 1
 
@@ -147,16 +147,16 @@ def test_only_the_end_of_a_log_is_verified(tmp_path: Path, monkeypatch: pytest.M
 def test_a_log_continues_in_the_next_file(tmp_path: Path) -> None:
     first, before = segment([entry(1), entry(2)], 0)
     write(tmp_path, 0, first)
-    position = grown(str(tmp_path), Position(f"{0:016x}-{0:016x}.wal", 0, 0, 0), 0, 0).position
+    position = read_new_records(str(tmp_path), Position(f"{0:016x}-{0:016x}.wal", 0, 0, 0), 0, 0).position
     write(tmp_path, 3, segment([entry(3)], before)[0])
-    growth = grown(str(tmp_path), position, 2, 0)
+    growth = read_new_records(str(tmp_path), position, 2, 0)
     assert (growth.first, growth.last, growth.position.segment) == (3, 3, f"{3:016x}-{3:016x}.wal")
     assert records_in(growth.records, before)[-1] == entry(3)
 
 
-def read_all(directory: Path, last: int = 0, raft_index: int = 0) -> Growth:
+def read_all(directory: Path, last: int = 0, raft_index: int = 0) -> NewRecords:
     position, _metadata = beginning(str(directory), raft_index)
-    return grown(str(directory), position, last, raft_index)
+    return read_new_records(str(directory), position, last, raft_index)
 
 
 def test_entries_that_a_new_leader_replaces(tmp_path: Path) -> None:
@@ -183,23 +183,23 @@ def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> Non
     position = read_all(tmp_path).position
     write(tmp_path, 2, segment([entry(2)], before ^ 1)[0])
     with pytest.raises(Gap, match="does not continue"):
-        grown(str(tmp_path), position, 1, 0)
+        read_new_records(str(tmp_path), position, 1, 0)
     path.write_bytes(text[:-24] + bytes(64))
     assert not is_valid(str(tmp_path), position)
     path.unlink()
     assert not is_valid(str(tmp_path), position)
     with pytest.raises(Gap, match="was deleted"):
-        grown(str(tmp_path), position, 1, 0)
+        read_new_records(str(tmp_path), position, 1, 0)
     with pytest.raises(Gap, match="does not reach back"):
         beginning(str(tmp_path), 0)
 
 
 def test_the_newest_raft_snapshot(tmp_path: Path) -> None:
-    assert raft_snapshot(str(tmp_path)) == ("", 0)
+    assert newest_raft_snapshot(str(tmp_path)) == ("", 0)
     names = [f"{term:016x}-{index:016x}.snap" for term, index in ((1, 30), (2, 100), (2, 9))]
     for name in (*names, "db", f"{3:016x}-{900:016x}.snap.broken", f"{900:016x}.snap.db"):
         (tmp_path / name).touch()
-    assert raft_snapshot(str(tmp_path)) == (names[1], 100)
+    assert newest_raft_snapshot(str(tmp_path)) == (names[1], 100)
     whole = encoded({1: crc32c(b"data", 0), 2: b"data"})
     assert is_whole_raft_snapshot(whole)
     assert not is_whole_raft_snapshot(whole[:-1])

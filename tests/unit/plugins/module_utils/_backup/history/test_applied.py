@@ -16,9 +16,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.applie
     Access,
     Membership,
     State,
-    done_by,
+    find_applied,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import Request, named_in, request_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
+    Request,
+    decode_member_name,
+    request_of,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import Fields, encoded, fields
 
 ADD, REMOVE, UPDATE, ADD_LEARNER = range(4)
@@ -50,7 +54,7 @@ def test_changes_of_members_that_etcd_has_refused() -> None:
         (ADD, 2, "b"),  # an ID is never used again
     )
     after = State(Access(), Membership({1: frozenset("a")}, set(), {2}))
-    assert done_by(requests, State(Access(), members(m1="a")), after) == {4: True, 6: True, 7: True}
+    assert find_applied(requests, State(Access(), members(m1="a")), after) == {4: True, 6: True, 7: True}
 
 
 def test_a_second_learner_depends_on_a_setting() -> None:
@@ -58,9 +62,9 @@ def test_a_second_learner_depends_on_a_setting() -> None:
     requests = asked((ADD_LEARNER, 2, "b"), (ADD_LEARNER, 3, "c"))
     before, both = members(m1="a"), members(m1="a", m2="b", m3="c")
     both.learners.update((2, 3))
-    assert done_by(requests, State(Access(), copy.deepcopy(before)), State(Access(), both)) == {1: True, 2: False}
+    assert find_applied(requests, State(Access(), copy.deepcopy(before)), State(Access(), both)) == {1: True, 2: False}
     one = Membership({1: frozenset("a"), 2: frozenset("b")}, {2})
-    assert done_by(requests, State(Access(), before), State(Access(), one)) == {1: False, 2: False}
+    assert find_applied(requests, State(Access(), before), State(Access(), one)) == {1: False, 2: False}
 
 
 def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
@@ -68,8 +72,8 @@ def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
     add: dict[int, int | bytes] = {3: 1, 4: encoded({1100: encoded({1: b"eve"}), 100: encoded({1: 1})})}
     requests = [request for request in map(request_of, (add, {**add, 3: 2})) if request is not None]
     added = State(Access(revision=2, users={b"eve": frozenset()}), Membership())
-    assert done_by(requests, State(Access(), Membership()), added) == {1: True}
-    assert done_by(requests, State(Access(), Membership()), State(Access(), Membership())) == {1: False, 2: False}
+    assert find_applied(requests, State(Access(), Membership()), added) == {1: True}
+    assert find_applied(requests, State(Access(), Membership()), State(Access(), Membership())) == {1: False, 2: False}
 
 
 @pytest.mark.parametrize(
@@ -81,5 +85,8 @@ def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
     ],
 )
 def test_the_log_knows_the_names_of_members_that_have_left(named: Fields) -> None:
-    assert named_in(fields(encoded(named))) == ("d3d9", "etcd2")
-    assert named_in({4: encoded({4: encoded({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}) == ("", "")
+    assert decode_member_name(fields(encoded(named))) == ("d3d9", "etcd2")
+    assert decode_member_name({4: encoded({4: encoded({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}) == (
+        "",
+        "",
+    )

@@ -11,8 +11,12 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import joined, writes
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import Request, described, request_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import match_writes, writes
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
+    Request,
+    describe_request,
+    request_of,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encoded, fields
 from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
@@ -42,7 +46,7 @@ def users(database: StoredKeys, requests: t.Sequence[Request], *, accepted: bool
     all_writes = writes(revisions(database), (b"",))
     return [
         [request.by for request in made]
-        for _write, made in joined(requests, all_writes, {}, database.read, accepted=accepted)
+        for _write, made in match_writes(requests, all_writes, {}, database.read, accepted=accepted)
     ]
 
 
@@ -96,7 +100,7 @@ def test_a_value_or_lease_that_is_kept() -> None:
 
 def test_names_in_other_changes_are_escaped() -> None:
     (request,) = asked(("root", 1100, encoded({1: b"eve\x1b[2J\n"})))
-    assert described(request, {}) == ("users", "user eve\\x1b[2J\\n added")
+    assert describe_request(request, {}) == ("users", "user eve\\x1b[2J\\n added")
     assert request.member == "beef"
 
 

@@ -13,9 +13,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import (
     Programs,
+    failure_reason,
     program_path,
     programs_of,
-    reason_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
@@ -54,7 +54,7 @@ def instance(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_a_container_engine_that_hangs_ends_no_later_backups(instance: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The unit has no limit, as a large snapshot takes as long as it needs. So no further one would begin."""
     (instance / "podman").write_text("#!/bin/sh\nexec sleep 30\n")
-    monkeypatch.setattr(binaries, "_ENGINE_PATIENCE", 0.5)
+    monkeypatch.setattr(binaries, "_ENGINE_STALL_SECONDS", 0.5)
     began = time.monotonic()
     with pytest.raises(SnapshotError, match=r"podman image made no progress for .* Check podman on this host"):
         programs_of(str(instance))
@@ -113,7 +113,7 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
     ],
 )
 def test_the_reason_in_the_output_of_a_program(output: str, reason: str) -> None:
-    assert reason_of(output, 2) == reason
+    assert failure_reason(output, 2) == reason
 
 
 def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -147,9 +147,9 @@ def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setenv("PATH", str(tmp_path))
     synced: list[Path] = []
     monkeypatch.setattr(os, "fsync", lambda descriptor: synced.append(Path(f"/proc/self/fd/{descriptor}").resolve()))
-    directory = Path(binaries.copied_programs("image", str(tmp_path)))
+    directory = Path(binaries.copy_image_binaries("image", str(tmp_path)))
     assert sorted(path.name for path in synced[:3]) == ["etcd", "etcdctl", "etcdutl"]
     assert synced[3:] == [synced[0].parent, directory.parent]
     assert synced[0].parent != directory, "the directory gets its name afterwards"
     (directory / "etcdutl").write_text("")
-    assert Path(binaries.copied_programs("image", str(tmp_path)), "etcdutl").read_text() == "binary\n"
+    assert Path(binaries.copy_image_binaries("image", str(tmp_path)), "etcdutl").read_text() == "binary\n"

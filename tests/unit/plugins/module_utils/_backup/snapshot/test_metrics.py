@@ -85,7 +85,7 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     ends = [not_after(authority.certificate).timestamp() for authority in authorities]
     config = {"cluster": "a", "metrics": str(tmp_path), "offset": 0, "every": 3600}
     (tmp_path / "backup.json").write_text(json.dumps(config))
-    monkeypatch.setattr(scheduled, "scheduled_programs", lambda *_arguments: FakePrograms(1, {}))
+    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
     monkeypatch.setattr(Cluster, "is_next", lambda *_arguments: False)
     tls = tmp_path / "tls"
     tls.mkdir()

@@ -16,7 +16,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import foresee, storing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
+    check_new_variables,
+    storing,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import Stored, note_of, stored
 
@@ -190,7 +193,7 @@ def test_a_run_says_what_backups_will_fail_with(
         place.write_text(f"#!/bin/sh\necho $1 >>{tmp_path}/calls\n{answer}\n")
         place.chmod(0o755)
         environment = {"RESTIC_REPOSITORY": "/srv/etcd"}
-        return foresee(config, environment, t.cast("Programs", member.etcd), check_mode=check_mode)
+        return check_new_variables(config, environment, t.cast("Programs", member.etcd), check_mode=check_mode)
 
     missing = "echo 'Fatal: no config file' >&2; exit 10"
     assert problem(missing) == "", "the first backup creates it"
@@ -235,5 +238,5 @@ def test_when_the_last_copy_was_made(members: list[Member]) -> None:
     assert 'etcd_repository_failed{cluster="etcd"} 1\n' in member.metrics
     config = dict.fromkeys(("directory", "metrics"), str(member.directory))
     config.update(cluster="etcd", config_dir="/etc/etcd")
-    assert not foresee(config, {}, t.cast("Programs", member.etcd), check_mode=False)
+    assert not check_new_variables(config, {}, t.cast("Programs", member.etcd), check_mode=False)
     assert (member.noted, member.metrics) == (Stored(moment), "")

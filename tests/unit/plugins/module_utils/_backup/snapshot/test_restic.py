@@ -183,7 +183,7 @@ def test_a_repository_is_looked_at_once_nobody_else_can_be_creating_it(
         if seconds >= 0.5:
             config.write_text("2")  # another one, which had begun at the same time
 
-    monkeypatch.setattr(Restic, "_SETTLED", 0.0)
+    monkeypatch.setattr(Restic, "_INIT_WAIT_SECONDS", 0.0)
     monkeypatch.setattr(time, "sleep", sleep)
     assert Restic("etcd", {}, str(program)).create() == "2"
 

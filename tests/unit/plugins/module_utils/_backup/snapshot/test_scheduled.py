@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     SnapshotError,
     snapshots,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import SHORTEN
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
 
 STORE = """
@@ -57,7 +57,7 @@ def test_snapshots_do_not_wait_for_a_repository(tmp_path: Path, monkeypatch: pyt
 
     monkeypatch.setenv("RESTIC_REPOSITORY_FILE", "/etc/place")
     monkeypatch.setattr("sys.argv", [str(storing)])
-    monkeypatch.setattr(scheduled, "scheduled_programs", lambda *_arguments: FakePrograms(1, {}))
+    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
     monkeypatch.setattr(scheduled, "take_turn", take_turn)
     if stores:
         assert scheduled.main(str(tmp_path / "backup.json")).startswith(taken[0].path)
@@ -88,8 +88,8 @@ def test_slow_uploads_do_not_keep_an_old_schedule_running(tmp_path: Path, monkey
         return taken[-1]
 
     monkeypatch.setenv("RESTIC_REPOSITORY", "/srv/etcd")
-    monkeypatch.setattr(scheduled, "again", lambda *_words: ["sleep", "0.2"])
-    monkeypatch.setattr(scheduled, "scheduled_programs", lambda *_arguments: FakePrograms(1, {}))
+    monkeypatch.setattr(scheduled, "host_tool_command", lambda *_words: ["sleep", "0.2"])
+    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
     monkeypatch.setattr(scheduled, "take_turn", take_turn)
     scheduled.main(str(tmp_path / "backup.json"))
     assert len(taken) == 2
@@ -102,7 +102,7 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
 
     def take(*_arguments: object, **_options: t.Any) -> Snapshot:
         if len(snapshots(str(tmp_path))) >= 5:
-            raise SnapshotError("The disk is full.", remedy=SHORTEN)
+            raise SnapshotError("The disk is full.", remedy=NO_SPACE_REMEDY)
         return write(tmp_path, now, cluster_id="ff")
 
     monkeypatch.setattr(scheduled, "take", take)

@@ -108,7 +108,7 @@ def test_all_keys_are_hashed_once_however_long_that_takes(
     etcd.write_text(ETCD.format(python=sys.executable, log=log, work=work))
     etcd.chmod(0o755)
     monkeypatch.setattr(server, "PATIENCE", 3.0)  # a busy machine may give a process no time for a second
-    monkeypatch.setattr(server, "_LOOK", 0.1)
+    monkeypatch.setattr(server, "_POLL_SECONDS", 0.1)
     programs = Programs(str(tmp_path))
     programs.owner = None  # the fake server writes to the test's directory
     with contextlib.ExitStack() as stack:

@@ -60,7 +60,7 @@ def test_healthy_members_take_turns(health: dict[int, str], voters: list[int]) -
     [
         (0.1, 0, 1, ""),
         (7.0, 0, 0, "not compared with the members, whose clients would wait for 7.0 s or longer"),
-        (0.1, 5, verification.ATTEMPTS, verification.DISCARDED),
+        (0.1, 5, verification.MAX_ATTEMPTS, verification.DISCARDED),
         (0.4, 5, 1, verification.DISCARDED),
     ],
 )

@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     next_period,
     remove,
     report,
-    shifted,
+    rotate_turn,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
@@ -44,7 +44,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     reached_at,
     read_content,
     read_piece,
-    replaced,
+    replaced_pieces,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encoded
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
@@ -189,7 +189,7 @@ def test_a_cluster_without_writes_has_few_pieces(member: Member) -> None:
     member.archive(own)
     (chain,) = member.chains()
     assert [(piece.number, piece.last) for piece in chain.pieces] == [(0, 3), (1, 3), (2, 4)]
-    former = replaced(str(member.backups), "etcd", 1100.0)
+    former = replaced_pieces(str(member.backups), "etcd", 1100.0)
     assert {piece.number for piece in former} == {1}
     assert all(piece.until < 1100.0 for piece in former)
     remove(former)
@@ -238,7 +238,7 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     configured.values.update(config_dir=str(tmp_path), keep=3600)
     monkeypatch.setenv("RESTIC_REPOSITORY", repository)
     replaced_names = {
-        name: mock.MagicMock() for name in ("Cluster", "Restic", "storing", "scheduled_programs", "back_up")
+        name: mock.MagicMock() for name in ("Cluster", "Restic", "storing", "scheduled_binaries", "back_up")
     }
     for name, replacement in replaced_names.items():
         monkeypatch.setattr(f"{keep.__module__}.{name}", replacement)
@@ -377,8 +377,8 @@ def test_only_what_the_same_member_has_left_is_removed(member: Member, tmp_path:
 @pytest.mark.parametrize("stride", [1, 2, 3, 4, 6])
 def test_a_member_that_misses_periods_has_its_turn(stride: int) -> None:
     """And in each round, every member has one."""
-    assert {shifted(turn, 3) % 3 for turn in range(0, 9 * stride, stride)} == {0, 1, 2}
-    assert {shifted(turn, 3) % 3 for turn in (300, 301, 302)} == {0, 1, 2}
+    assert {rotate_turn(turn, 3) % 3 for turn in range(0, 9 * stride, stride)} == {0, 1, 2}
+    assert {rotate_turn(turn, 3) % 3 for turn in (300, 301, 302)} == {0, 1, 2}
 
 
 def test_periods_begin_at_the_same_time_on_every_host() -> None:

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import is_of_other_timeline
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.modules.restore import later_backup_text
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
@@ -299,7 +299,7 @@ def test_a_snapshot_of_another_timeline_is_no_base(
     host = Host(tmp_path)
     for until, last in ((100, 10), (1000, 30), (1100, 60)):
         host.grow(until, last)
-    assert is_of_other_timeline(host.chain, RaftState(revision, 0, index), taken) == is_other
+    assert contradicts_snapshot(host.chain, RaftState(revision, 0, index), taken) == is_other
 
 
 def test_a_restore_names_a_later_backup_with_fewer_writes(tmp_path: Path, restic: PlainRestic) -> None:

@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     index_at,
     intact,
     joined,
-    needed_after,
-    outdated,
+    outdated_pieces,
+    pieces_to_replay,
     reached_at,
     read_content,
     read_piece,
@@ -62,13 +62,13 @@ LOG = (piece(0, 90, 5), piece(1, 100), piece(2, 120, 110), piece(3, 130), piece(
     [(50, 0), (109, 0), (110, 2), (130, 2), (180, 5), (500, 5)],
 )
 def test_etcd_reads_the_log_from_the_last_raft_snapshot(index: int, first: int) -> None:
-    assert needed_after(LOG, index) == LOG[first:]
+    assert pieces_to_replay(LOG, index) == LOG[first:]
 
 
 def test_without_its_beginning_a_log_is_of_use_from_the_next_raft_snapshot() -> None:
-    assert needed_after(LOG[1:], 109) == ()
-    assert needed_after(LOG[1:], 110) == LOG[2:]
-    assert needed_after(LOG[2:], 110) == (), "the entries after 110 may have been in the one before"
+    assert pieces_to_replay(LOG[1:], 109) == ()
+    assert pieces_to_replay(LOG[1:], 110) == LOG[2:]
+    assert pieces_to_replay(LOG[2:], 110) == (), "the entries after 110 may have been in the one before"
 
 
 def test_moments_are_restorable_from_the_first_snapshot_on() -> None:
@@ -82,8 +82,8 @@ def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
     assert restorable([chain(*LOG)], []) == ()
     whole = chain(piece(0, 90, 0), *LOG[1:])
     assert restorable([whole], []) == restorable([whole], [snapshot(45.0)]) == ((0.0, 50.0),)
-    assert outdated(whole, [snapshot(45.0)], 80000.0) == ()
-    assert outdated(whole, [snapshot(45.0)], 90000.0) == whole.pieces[:1]
+    assert outdated_pieces(whole, [snapshot(45.0)], 80000.0) == ()
+    assert outdated_pieces(whole, [snapshot(45.0)], 90000.0) == whole.pieces[:1]
 
 
 def test_spans_that_overlap_are_one() -> None:
@@ -92,26 +92,26 @@ def test_spans_that_overlap_are_one() -> None:
 
 def test_what_no_snapshot_needs_is_removed() -> None:
     """And what is needed stays of use."""
-    assert outdated(chain(*LOG), [snapshot(12.0)], 55.0) == ()
-    removed = outdated(chain(*LOG), [snapshot(45.0)], 55.0)
+    assert outdated_pieces(chain(*LOG), [snapshot(12.0)], 55.0) == ()
+    removed = outdated_pieces(chain(*LOG), [snapshot(45.0)], 55.0)
     assert removed == LOG[:1]
     rest = LOG[len(removed) :]
     assert restorable([chain(*rest)], [snapshot(45.0)]) == ((45.0, 50.0),)
-    assert outdated(chain(*LOG), [], 55.0) == (), "its first snapshot is about to be taken"
-    assert outdated(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
+    assert outdated_pieces(chain(*LOG), [], 55.0) == (), "its first snapshot is about to be taken"
+    assert outdated_pieces(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
 
 
 def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(f"{outdated.__module__}.raft_index", lambda _path: 190)
+    monkeypatch.setattr(f"{outdated_pieces.__module__}.raft_index", lambda _path: 190)
     behind = dataclasses.replace(snapshot(-1e6), revision=99)
-    assert outdated(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
+    assert outdated_pieces(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
 
 
 def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
     """A restored cluster begins with a raft snapshot, and may get its first write much later."""
     idle = chain(piece(0, 90, 90), piece(1, 90), piece(2, 120))
     assert restorable([idle], [snapshot(5.0)]) == ((5.0, 20.0),)
-    assert outdated(idle, [snapshot(5.0)], 25.0) == ()
+    assert outdated_pieces(idle, [snapshot(5.0)], 25.0) == ()
 
 
 def write(backups: Path, numbers: t.Iterable[int], begun: float = 0.0) -> str:

@@ -282,8 +282,8 @@ def choose_intact_replay(
 def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
     """Plan a replay to the time ``moment`` on the newest snapshot that fits. Return ``None`` if no snapshot fits.
 
-    Chains and snapshots must be ordered as in ``Kept``. If ``moment`` is ``None``, the latest state is chosen by that
-    order, and timestamps are ignored.
+    The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
+    latest state is chosen by that order, and timestamps are ignored.
     """
     newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None

@@ -60,7 +60,7 @@ class NewMember:
     """A member of the restored cluster.
 
     ``bump`` is added to the revision, so that clients which remember earlier revisions notice the restore.
-    ``former_ids`` and ``former_end`` go into the restore note, see ``Restored``.
+    ``former_ids`` and ``former_end`` go into the restore note, see ``_data_directory.restore_note``.
     """
 
     name: str
@@ -209,7 +209,7 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
 def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
-    ``place_beginning`` publishes the snapshot once the data is in place. No snapshot is created if backups are not
+    The snapshot is moved into the backup directory once the data is in place. No snapshot is created if backups are not
     scheduled. If there is not enough space, the member takes its own base snapshot later.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)

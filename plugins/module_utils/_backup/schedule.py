@@ -141,7 +141,7 @@ class Schedule:
         return _is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
     def text(self) -> str:
-        """Return the installed timer unit and configuration for a diff, see ``shown``."""
+        """Return the text of the installed timer unit and configuration for a diff. Secrets are left out."""
         return shown({name: read_text(self._paths[name]) for name in _DIFF_FILES})
 
     def foreign_units(self) -> list[str]:

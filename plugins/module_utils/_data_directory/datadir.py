@@ -301,7 +301,7 @@ def beside(path: str) -> str:
 
 
 def is_prepared(path: str) -> bool:
-    """Return whether ``path`` is named like a restore's staging directory, see ``beside``."""
+    """Return whether ``path`` is named like the staging directory in which a restore prepares new data."""
     return path.endswith(f"{_ASIDE}{_STAGING_SUFFIX}")
 
 
@@ -328,7 +328,7 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
     After an interrupted restore, data with this note is preferred to the previous data of other members.
 
     :param former_ids: the previous IDs of the cluster, by which the cluster still recognizes its backups.
-    :param more: the remaining fields of ``Restored``.
+    :param more: the note's fields ``end`` and ``members``, see ``restore_note``.
     """
     text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
     with pinned_directory(path) as directory:

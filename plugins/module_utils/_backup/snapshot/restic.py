@@ -290,9 +290,9 @@ class Restic:
         )
 
     def _snapshot_with_ids(self, entry: t.Mapping[str, t.Any], read: bool = True) -> Snapshot:
-        """Describe an entry like ``_snapshot_from_tags``, but read its description file if it has no ID tags and ``read`` is true.
+        """Describe an entry as a ``Snapshot`` from its tags, or from its description file if it has no ID tags.
 
-        Entries of earlier releases have no ID tags.
+        Entries of earlier releases have no ID tags. If ``read`` is false, the description file is never read.
         """
         tagged = self._snapshot_from_tags(entry)
         return self._read_description(entry) if read and not tagged.ids else tagged

@@ -64,8 +64,8 @@ def replay_archive(
 ) -> Hash:
     """Create ``data_dir`` by replaying archived pieces on a snapshot up to ``index``. Return the hash of the result.
 
-    See ``begin`` and ``write_next_portion`` for the parameters.
-
+    :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
+    :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :raises SnapshotError: a file is damaged, or etcd does not start with the data.
     """
     begin(base, raft, data_dir)

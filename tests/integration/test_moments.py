@@ -249,7 +249,7 @@ def test_every_key_has_the_value_of_that_moment(
     assert restored(archiver, version, tmp_path) == moments.values
     for moment, values in moments.noted:
         assert restored(archiver, version, tmp_path, moment) == values
-    with pytest.raises(SnapshotError, match="has no snapshot and log from which 1970-01-01 00:00:05 UTC"):
+    with pytest.raises(SnapshotError, match="has no snapshot and WAL archive from which 1970-01-01 00:00:05 UTC"):
         restored(archiver, version, tmp_path, 5.0)
     archiver.stop()
     archiver.configure(cluster="renamed")

@@ -133,7 +133,7 @@ def test_a_lost_cluster_is_named_before_and_after_a_new_one_has_taken_its_place(
     Restic("etcd", where, restic).store(taken(tmp_path / "new", now, **NEW), 0)
     with pytest.raises(SnapshotError, match=r"etcd \(10577, etcd1\), 2 days old, revision 53,201.*=restic@ID"):
         backups(ids=("e3e3e",), **HOSTS).verified_others()
-    with pytest.raises(SnapshotError, match=r"from before that time. It has those of etcd \(10577, etcd1\)"):
+    with pytest.raises(SnapshotError, match=r"from before that time. It has snapshots of etcd \(10577, etcd1\)"):
         backups(ids=("e3e3e",), **HOSTS).fetch(str(tmp_path / "x"), now - DAY)
     monkeypatch.setenv("PATH", f"{os.path.dirname(restic)}:{os.environ['PATH']}")
     history = repository_of({"restic": where, "cluster": "etcd"}, ("e3e3e",))

@@ -141,7 +141,7 @@ def test_both_timelines_are_restored_after_a_reset_to_an_image(
     assert machine.restored(after_reset) == machine.values, "the last snapshot is of the previous timeline"
     assert machine.restored() == machine.values
     assert machine.restored(before_reset) == lost
-    with pytest.raises(SnapshotError, match=r"has no log from which .* Any moment can be restored from"):
+    with pytest.raises(SnapshotError, match=r"has no WAL archive from .* Any point in time can be restored from"):
         machine.restored(not_stored)
 
 

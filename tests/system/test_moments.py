@@ -69,7 +69,7 @@ def test_keys_that_were_deleted_by_mistake(cluster: Cluster) -> None:
     cluster.play(RESTORE, **keys)
     assert values(cluster) == {"/app/color": "blue", "/app/later": "1", "/app/size": "7"}
     refused = cluster.play(RESTORE, fails=True, etcd_restore="2020-01-01 00:00", etcd_allow_data_loss=True)
-    assert "Any moment can be restored from" in refused.messages
+    assert "Any point in time can be restored from" in refused.messages
     cluster.play(RESTORE, etcd_restore=moment, etcd_allow_data_loss=True)
     assert values(cluster) == {"/app/color": "blue", "/app/size": "7"}
 
@@ -97,7 +97,7 @@ def test_a_disk_without_space_for_the_log(cluster: Cluster) -> None:
     try:
         host.run("systemctl restart etcd-backup-log")
         eventually(
-            lambda: "etcd beside the archived log needs" in host.run("journalctl --unit=etcd-backup-log"),
+            lambda: "etcd on the disk of the WAL archive needs" in host.run("journalctl --unit=etcd-backup-log"),
             "a reason in the log",
         )
         cluster.etcdctl("put /app/full 1")

@@ -175,7 +175,7 @@ def test_a_value_that_is_spelled_otherwise_is_not_written_again(
 @pytest.mark.parametrize(
     ("options", "reported"),
     [
-        ({"value": None, "base64": True}, "must be text"),
+        ({"value": None, "base64": True}, "must be a string"),
         ({"value": [float("nan")]}, "JSON"),
     ],
 )

@@ -115,7 +115,7 @@ def test_root_stays_while_authentication_is_on(call: Call) -> None:
 
     tried(
         "module_utils/_client/gateway.py",
-        "etcd needs root and its role for this: disable authentication first.",
+        "etcd needs the user root with the role root while authentication is enabled. Disable authentication first.",
         lambda: call(user, name="root", state="absent", **ROOT),
         disabled,
     )

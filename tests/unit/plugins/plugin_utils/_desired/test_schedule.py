@@ -23,7 +23,7 @@ def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:
     )
     schedule.write(files, check_mode=False)
     assert schedule.digest() == digest(files)
-    for unit, reason in (("service", "cannot be run|has no installed instance"), ("log_service", "There is no log")):
+    for unit, reason in (("service", "cannot be run|has no installed instance"), ("log_service", "There is no WAL")):
         (command,) = re.findall("^ExecStart=(.*)$", files[unit], re.MULTILINE)
         with subprocess.Popen(command.split(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
             assert process.stdout is not None

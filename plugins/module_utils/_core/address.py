@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Addresses as text, and the tokens that registries have below theirs. Pure."""
+"""Validate and format host names, IP addresses, URLs and discovery tokens. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from urllib.parse import SplitResult, urlsplit
 from .errors import InvalidInput
 
 LABEL = r"[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?"
-# The last label has a letter: anything else is an IP address mistyped.
+# The last label must contain a letter. Otherwise the name is a mistyped IP address.
 _HOST_NAME = re.compile(rf"(?=.{{1,253}}\Z)({LABEL}\.)*(?=[0-9-]*[A-Za-z_]){LABEL}\.?\Z")
-# What distributions have in /etc/hosts, and the domain that is kept for it.
+# The loopback names that distributions put into /etc/hosts, and the reserved domain "localhost".
 _LOOPBACK = re.compile(r"(.+\.)?localhost|localhost[46]?(\.localdomain[46]?)?|ip6-(localhost|loopback)")
 
 _TOKEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}\Z")
@@ -25,7 +25,11 @@ _TOKEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}\Z")
 
 @functools.lru_cache(maxsize=1024)
 def ip_of(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
-    """Parse an IP address; ``None`` if it is none or has a zone, which is only valid on its own machine."""
+    """Parse an IP address, and return ``None`` if the string is not a valid address.
+
+    An address with a zone, such as ``fe80::1%eth0``, also returns ``None``, because it is valid only on its own
+    machine.
+    """
     try:
         return None if "%" in text else ipaddress.ip_address(text)
     except ValueError:
@@ -33,19 +37,20 @@ def ip_of(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 
 
 def is_host_name(text: str) -> bool:
-    """Whether this is a valid host name."""
+    """Return whether the string is a valid host name. An IP address is not a host name."""
     return _HOST_NAME.match(text) is not None
 
 
 def is_host(text: str) -> bool:
-    """Whether this is a host name or an IP address."""
+    """Return whether the string is a valid host name or IP address."""
     return ip_of(text) is not None or is_host_name(text)
 
 
 def certificate_name(text: str) -> str:
-    """A host name or IP address as certificates have it; empty if it is neither.
+    """Normalize a host name or IP address for use in a certificate. Return an empty string if it is neither.
 
-    International names are in ASCII (IDNA). Of a domain, ``*`` stands for all names in it.
+    Internationalized names are converted to ASCII (IDNA), and a trailing dot is removed. A name may start with the
+    wildcard ``*.``.
     """
     ip = ip_of(text)
     if ip is not None:
@@ -56,7 +61,10 @@ def certificate_name(text: str) -> str:
 
 
 def _in_ascii(name: str) -> str:
-    """The form of a name that DNS has; empty if Python's rules, of 2003, would change the name, as they do with ß."""
+    """Convert an internationalized name to its ASCII form (IDNA), or return an empty string if that fails.
+
+    Python implements IDNA 2003, which changes some names, such as names with ß. These names also count as failures.
+    """
     if all(ord(letter) < 128 for letter in name):
         return name
     try:
@@ -67,12 +75,12 @@ def _in_ascii(name: str) -> str:
 
 
 def bracketed(host: str) -> str:
-    """A host as it is written before a port."""
+    """Put an IPv6 address in brackets, so that a port can follow. Return any other host unchanged."""
     return f"[{host}]" if ":" in host else host
 
 
 def is_loopback(host: str) -> bool:
-    """Whether a name or address always refers to the local machine."""
+    """Return whether a name or address always refers to the local machine."""
     ip = ip_of(host)
     if ip is None:
         return _LOOPBACK.fullmatch(host.lower().rstrip(".")) is not None
@@ -80,9 +88,11 @@ def is_loopback(host: str) -> bool:
 
 
 def unreachable(host: str, *, alone: bool = False) -> str:
-    """Why other members cannot reach a machine at this name or address; empty if they may.
+    """Return a sentence that says why other members cannot reach this name or address, or an empty string.
 
-    ``alone``: all other members are on the same machine.
+    Only the string is examined: nothing is resolved or contacted.
+
+    :param alone: all members are on the same machine, so a loopback address is acceptable.
     """
     ip = ip_of(host)
     if ip is None and not is_host_name(host):
@@ -97,14 +107,17 @@ def unreachable(host: str, *, alone: bool = False) -> str:
 
 
 def meet(host: str, another: str) -> bool:
-    """Whether two servers cannot listen on the same port at these addresses."""
+    """Return whether two listen addresses overlap, so that two servers cannot use the same port on them.
+
+    Addresses overlap if they are equal, or if a wildcard address such as ``0.0.0.0`` includes the other address.
+    """
     first, second = (
         ip_of("127.0.0.1" if ip_of(address) is None and is_loopback(address) else address)
         for address in (host, another)
     )
     if first is None or second is None:
         return host == another
-    # A server that listens on :: also gets IPv4 connections.
+    # A server that listens on :: also accepts IPv4 connections.
     pairs = ((first, second), (second, first))
     return first == second or any(
         address.is_unspecified and address.version in (6, other.version) for address, other in pairs
@@ -112,7 +125,10 @@ def meet(host: str, another: str) -> bool:
 
 
 def host_of(url: str) -> str:
-    """The host of a URL, whose scheme may be missing. The whole URL for a unix socket, empty if it is invalid."""
+    """Return the host of a URL, or an empty string if the URL is invalid. The scheme may be missing.
+
+    For a scheme other than http and https, such as a Unix socket, return the whole URL without credentials.
+    """
     url = url.strip()
     try:
         parts = urlsplit(url if "://" in url else f"http://{url}")
@@ -122,7 +138,7 @@ def host_of(url: str) -> str:
 
 
 def http_parts(url: str) -> SplitResult | None:
-    """The parts of an http or https URL with a host; ``None`` if it is another one, or not valid."""
+    """Split an http or https URL. Return ``None`` if it has another scheme, has no host, or is invalid."""
     with contextlib.suppress(ValueError):
         parts = urlsplit(url)
         if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
@@ -131,9 +147,9 @@ def http_parts(url: str) -> SplitResult | None:
 
 
 def check_token(token: str) -> str:
-    """Return a valid discovery token.
+    """Validate a discovery token, and return it unchanged.
 
-    :raises InvalidInput: it is not valid as part of a key or path, as etcd uses it.
+    :raises InvalidInput: etcd could not use the token as part of a key or URL path.
     """
     if not _TOKEN.match(token):
         raise InvalidInput(
@@ -144,9 +160,9 @@ def check_token(token: str) -> str:
 
 
 def check_url(url: str) -> str:
-    """Return the URL of a discovery token, without trailing slashes.
+    """Validate the URL of a discovery token, and return it without trailing slashes.
 
-    :raises InvalidInput: it is not valid.
+    :raises InvalidInput: the URL is not http or https, has no path, or has credentials, a query, a fragment or a space.
     """
     url = url.rstrip("/")
     parts = http_parts(url)
@@ -159,20 +175,20 @@ def check_url(url: str) -> str:
 
 
 def shown(url: str) -> str:
-    """Remove user name and password from a URL, even from an invalid one."""
+    """Return a URL without its user name and password, even if the URL is invalid."""
     head, _user, rest = _parted(url)
     return head + rest
 
 
 def password_of(url: str) -> str:
-    """The password in a URL, not decoded; empty if there is none."""
+    """Return the password in a URL without decoding it, or an empty string if the URL has no password."""
     return _parted(url)[1].partition(":")[2]
 
 
 def _parted(url: str) -> tuple[str, str, str]:
-    """Split a URL into what is before, what is in and what is after ``USER:PASSWORD@``.
+    """Split a URL into ``SCHEME://``, ``USER:PASSWORD`` and the rest. A missing part is an empty string.
 
-    An unquoted password may contain ``/``, ``?`` or ``#``, so it may extend to the last ``@``.
+    A password that is not percent-encoded may contain ``/``, ``?`` or ``#``, so the password extends to the last ``@``.
     """
     scheme, separator, rest = url.partition("://") if "://" in url else ("", "", url)
     user, at, host_and_port = rest.rpartition("@")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Lengths of time such as ``12h`` or ``7d``. Pure."""
+"""Parse and format durations, such as ``12h`` or ``7d``, and points in time."""
 
 from __future__ import annotations
 
@@ -11,15 +11,16 @@ import datetime as dt
 import re
 
 _MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?\Z")
-_EPOCH = re.compile(r"\d{10}(\.\d+)?\Z")  # since 2001
-_DIGITS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}  # of times that are written without signs
+_EPOCH = re.compile(r"\d{10}(\.\d+)?\Z")  # Unix times have ten digits since 2001
+# The formats of times that are written without separators, by their number of digits.
+_DIGITS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}
 _UNITS = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
 
 
 def seconds_of(text: str) -> int:
-    """The seconds in a length of time: a whole number of minutes, hours, days or weeks.
+    """Convert a duration such as ``90m``, ``12h``, ``7d`` or ``2w`` to seconds.
 
-    :raises ValueError: it is not valid, or 0.
+    :raises ValueError: the duration is not a positive whole number followed by one of these four units.
     """
     match = re.match(r"([1-9][0-9]{0,5})([mhdw])\Z", text.strip())
     if match is None:
@@ -28,7 +29,7 @@ def seconds_of(text: str) -> int:
 
 
 def duration_text(seconds: float) -> str:
-    """A length of time for people, such as ``42 min`` or ``3 days``."""
+    """Format a number of seconds as a rounded duration, such as ``42 min`` or ``3 days``."""
     for unit, length in (("days", 86400), ("h", 3600), ("min", 60)):
         if seconds >= 2 * length:
             return f"{seconds / length:.0f} {unit}"
@@ -36,9 +37,11 @@ def duration_text(seconds: float) -> str:
 
 
 def moment_of(text: str) -> float | None:
-    """A time in seconds since the epoch, ``None`` if the text is something else. Without a zone, it is the local time.
+    """Convert a date and time such as ``2026-12-21 14:05`` to Unix time. Return ``None`` for any other format.
 
-    :raises ValueError: there is no such time, or there were two, as when clocks are set back in autumn.
+    A time without a time zone is local time.
+
+    :raises ValueError: the date is impossible, or a daylight saving change has skipped or repeated the local time.
     """
     match = _MOMENT.match(text.strip())
     if match is None:
@@ -62,7 +65,10 @@ def moment_of(text: str) -> float | None:
 
 
 def moment_option(moment: float) -> str:
-    """A time to type, to a thousandth of a second: in the local zone, or in UTC where clocks show it twice."""
+    """Format a Unix time in ISO 8601 with milliseconds, as the value of the option ``moment``.
+
+    The result is in local time, or in UTC if a daylight saving change makes the local time ambiguous.
+    """
     utc = dt.datetime.fromtimestamp(moment, dt.timezone.utc)
     local, zone = utc.astimezone().replace(tzinfo=None), ""
     if local.replace(fold=0).timestamp() != local.replace(fold=1).timestamp():
@@ -71,14 +77,14 @@ def moment_option(moment: float) -> str:
 
 
 def utc_text(moment: float) -> str:
-    """A time to type on any machine, in seconds."""
+    """Format a Unix time in UTC with whole seconds, such as ``2026-12-21T14:05:00Z``."""
     return f"{dt.datetime.fromtimestamp(moment, dt.timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
 
 
 def epoch_of(text: str) -> float:
-    """A time in seconds since the epoch, as ``moment_of``.
+    """Convert a date and time such as ``2026-12-21 14:05`` to Unix time. Without a time zone, it is local time.
 
-    :raises ValueError: it is none.
+    :raises ValueError: the string has another format, or the time is impossible or ambiguous.
     """
     moment = moment_of(text)
     if moment is None:
@@ -87,9 +93,11 @@ def epoch_of(text: str) -> float:
 
 
 def moment_before(text: str, now: float) -> float:
-    """A time as ``epoch_of``, in seconds since the epoch, or the one that was so long ago, such as ``2h``.
+    """Convert a point in time to Unix time.
 
-    :raises ValueError: it is none, or a number without a unit.
+    The string is a date and time, a Unix time, or a duration such as ``2h``, which means two hours before ``now``.
+
+    :raises ValueError: the string has none of these formats. For a number without a unit, the message suggests a fix.
     """
     if _EPOCH.match(text):
         return float(text)
@@ -99,14 +107,14 @@ def moment_before(text: str, now: float) -> float:
 
 
 def _probably(digits: str) -> str:
-    """What to write instead of a number."""
+    """Return a sentence that suggests what to write instead of a number without a unit."""
     with contextlib.suppress(KeyError, ValueError):
         return f"Write {dt.datetime.strptime(digits, _DIGITS[len(digits)]):%Y-%m-%dT%H:%M:%S} for that time"
     return f"Write {digits}h if these are hours" if digits.isdigit() else "Write a whole number of minutes, such as 90m"
 
 
 def moment_text(moment: float) -> str:
-    """A time in the local zone and in UTC."""
+    """Format a Unix time in local time, followed by UTC in parentheses. If the local zone is UTC, show only UTC."""
     utc = dt.datetime.fromtimestamp(moment, dt.timezone.utc)
     local = utc.astimezone()
     in_utc = f"{utc:%Y-%m-%d %H:%M:%S} UTC"
@@ -114,6 +122,6 @@ def moment_text(moment: float) -> str:
 
 
 def time_of(text: str, key: str) -> float | None:
-    """The first time under this key of etcd's JSON, in seconds since the epoch."""
+    """Return the first timestamp under ``key`` in etcd's JSON output as Unix time, or ``None`` if there is none."""
     match = re.search(rf'"{key}":"(\d{{4}}-[^"]+)"', text)
     return moment_of(match[1]) if match is not None else None

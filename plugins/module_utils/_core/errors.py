@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The exceptions of this collection.
+"""Define the exceptions of this collection.
 
-``message`` contains what failed, for which object and why; ``remedy`` what to do about it, and may be empty if that is
+``message`` says what failed, for which object, and why. ``remedy`` says what to do, and may be empty if that is
 obvious.
 """
 
@@ -14,7 +14,10 @@ import typing as t
 
 
 class QuorumError(Exception):
-    """Base class. ``details`` are additional keys of the module's result, such as ``{"log": [...]}``; never secrets."""
+    """The base class of the collection's exceptions.
+
+    ``details`` are additional keys for the module's result, such as ``{"log": [...]}``. They must not contain secrets.
+    """
 
     def __init__(self, message: str, *, remedy: str = "", **details: t.Any) -> None:
         super().__init__(message)
@@ -43,7 +46,7 @@ class ReleaseError(QuorumError):
 
 
 class ServiceError(QuorumError):
-    """A call of the service manager or container engine failed."""
+    """A call to the service manager or container engine failed."""
 
 
 class ServerFailed(QuorumError):
@@ -59,7 +62,7 @@ class ClientError(QuorumError):
 
 
 class Unreachable(ClientError):
-    """No connection, a closed one, or a timeout. The request may or may not have taken effect."""
+    """The connection failed, was closed, or timed out. The request may or may not have taken effect."""
 
 
 class Unavailable(ClientError):
@@ -75,7 +78,7 @@ class PermissionDenied(ClientError):
 
 
 class NotFound(ClientError):
-    """There is no such member, lease, user or role, or the server does not have this API."""
+    """The member, lease, user or role does not exist, or the server does not have this API."""
 
 
 class Rejected(ClientError):
@@ -87,7 +90,7 @@ class NoSpace(Rejected):
 
 
 class OtherCluster(Rejected):
-    """The server belongs to a cluster other than the expected one."""
+    """The server does not belong to the expected cluster."""
 
 
 class ForVoters(Rejected):

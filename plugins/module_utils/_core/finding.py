@@ -2,32 +2,36 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Findings: what makes a cluster slow or will stop it. Their measurements, limits and words. Pure."""
+"""Define the findings, which report what makes a cluster slow or will stop it.
+
+This module contains their thresholds, their messages and the types of their measurements. It does no I/O.
+"""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
-# From https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning; of clocks, etcd itself warns in its log.
-# The alerts and the dashboard in playbooks/files have the same ones.
-LOG_WRITE = 0.01  # seconds for 99 % of the writes to the log
-DATABASE_COMMIT = 0.025  # seconds for 99 % of the commits to the database
+# The thresholds come from https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning. The clock difference is
+# the value at which etcd itself logs a warning. The alerts and the dashboard in playbooks/files use the same values.
+LOG_WRITE = 0.01  # the 99th percentile of WAL writes, in seconds
+DATABASE_COMMIT = 0.025  # the 99th percentile of database commits, in seconds
 ROUND_TRIP = 0.1  # seconds, the default of heartbeat-interval
-LEADER_CHANGES = 3  # in an hour
-LAG = 100  # raft entries that the leader had earlier
+LEADER_CHANGES = 3  # per hour
+LAG = 100  # raft entries behind an earlier reading of the leader
 CLOCK_DIFFERENCE = 1.0  # seconds
 HISTORY = 100_000  # revisions
-OPEN_FILES = 0.8  # of the limit
-MEMORY = 0.9  # of the limit
-WAITING = 0.5  # of the time in which etcd needs a processor
+OPEN_FILES = 0.8  # fraction of the limit
+MEMORY = 0.9  # fraction of the limit
+WAITING = 0.5  # fraction of etcd's runnable time that it spends waiting for a CPU
 
-_SHORT = 0.1  # seconds that a process may wait for processors in any case
-_STARVED = 5  # times as long may writes take while a process waits for processors, which is in their times
+_SHORT = 0.1  # seconds of waiting for a CPU that are always acceptable
+# Write latencies include the time spent waiting for a CPU, so their limits rise by this factor if CPUs are busy.
+_STARVED = 5
 
 
 class Kind(t.NamedTuple):
-    """What is wrong, to be read after the name of a member or cluster, and what to do."""
+    """The texts of a kind of finding. ``problem`` is a clause that follows the name of a member or cluster."""
 
     problem: str
     remedy: str
@@ -73,8 +77,9 @@ KINDS = {
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """Something that makes a cluster slow, or will stop it. ``code`` is stable and documented; ``subject`` is a member
-    or a cluster.
+    """Something that makes a cluster slow, or will stop it.
+
+    ``code`` is stable and documented. ``subject`` is the name of a member or cluster.
     """
 
     code: str
@@ -87,23 +92,32 @@ class Finding:
 
 
 def finding(code: str, subject: str, evidence: str) -> Finding:
-    """A finding of a known kind."""
+    """Build a finding with the problem and remedy that ``KINDS`` has for ``code``, followed by the evidence."""
     kind = KINDS[code]
     return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
 
 
 def waiting_share(ran: float, waited: float) -> float:
-    """The part of the time in which a process needs a processor and has to wait for one."""
+    """Return the fraction of its runnable time that a process has spent waiting for a CPU.
+
+    ``ran`` and ``waited`` are in seconds. A wait of up to 0.1 seconds returns 0.
+    """
     return waited / (waited + ran) if waited > _SHORT else 0.0
 
 
 def longest_write(limit: float, share: float) -> float:
-    """The limit for writes of a process that waits for processors in such a part of the time."""
+    """Return the latency limit for disk writes, which is five times ``limit`` if the process is starved of CPU.
+
+    :param share: the fraction of its runnable time that the process has spent waiting for a CPU.
+    """
     return limit * (_STARVED if share > WAITING else 1)
 
 
 def slow_writes(count: float, writes: str, seconds: float, limit: float) -> str:
-    """The evidence of a slow disk. ``seconds`` is the 99th percentile."""
+    """Return a clause that compares the latency of disk writes with its limit, as evidence of a slow disk.
+
+    ``count`` is the number of writes, ``writes`` names their kind, and ``seconds`` is the 99th percentile.
+    """
     share = "99 % of " if count >= 100 else ""
     return (
         f"{share}{count:,.0f} {writes} took up to {milliseconds(seconds)}, and etcd needs less than "
@@ -112,13 +126,16 @@ def slow_writes(count: float, writes: str, seconds: float, limit: float) -> str:
 
 
 def milliseconds(seconds: float) -> str:
-    """A short time as text."""
+    """Format a number of seconds as whole milliseconds, such as ``25 ms``."""
     return f"{1000 * seconds:,.0f} ms"
 
 
 @dataclasses.dataclass(frozen=True)
 class Metrics:
-    """A server's metrics: the values of ``series`` such as ``process_open_fds``. ``time`` is the host's (epoch)."""
+    """A sample of a server's metrics.
+
+    ``series`` has the values by name, such as ``process_open_fds``. ``time`` is the Unix time on the server's host.
+    """
 
     time: float
     series: t.Dict[str, float]
@@ -126,7 +143,10 @@ class Metrics:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedPeer:
-    """A member as another one reaches it: the time of a round trip, and how far its clock is ahead, in seconds."""
+    """The measurements from one member to a peer.
+
+    ``round_trip`` is the round-trip time, and ``ahead`` is how far the peer's clock is ahead. Both are in seconds.
+    """
 
     id: str
     round_trip: float
@@ -135,11 +155,13 @@ class ObservedPeer:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedPerformance:
-    """The metrics of a server at the start and the end of a short time.
+    """The metrics of a server at the start and the end of a short interval.
 
-    ``leader_changes`` is how often the leader has changed in the last hour. ``memory_used`` and ``memory_limit`` are
-    those of the machine, or of a control group of the server that is closer to its limit. Between the metrics, the
-    threads of the server ``ran`` for so many seconds, and ``waited`` for a processor.
+    :param leader_changes: how often the leader has changed in the last hour.
+    :param memory_used: bytes in use on the machine, or in a cgroup of the server if that cgroup is closer to its limit.
+    :param memory_limit: the limit that applies to ``memory_used``.
+    :param ran: the seconds that the server's threads have run during the interval.
+    :param waited: the seconds that the server's threads have waited for a CPU during the interval.
     """
 
     before: Metrics

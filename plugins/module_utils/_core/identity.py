@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which cluster something belongs to: a directory, a snapshot, an entry in a repository.
+"""Decide which cluster a directory, a snapshot or an entry in a backup repository belongs to.
 
-Names do not tell. Most clusters are called ``etcd``, and so are many members.
+Names are not enough to decide this: most clusters are called ``etcd``, and so are many members.
 """
 
 from __future__ import annotations
@@ -15,16 +15,18 @@ from urllib.parse import urlsplit
 
 from .address import is_loopback
 
-# What every server has that etcd has started without settings.
+# The cluster ID of every etcd server that was started with the default settings.
 _UNCONFIGURED = "cdf818194e3a8c32"
 
 
 @dataclasses.dataclass(frozen=True)
 class Identity:
-    """What a cluster is known by.
+    """The values that identify a cluster.
 
-    ``ids`` are its cluster IDs, the present one first: each restore gives it another. ``addresses`` are where members
-    reach each other, with ports: a host may have members of several clusters. ``members`` are their names.
+    :param ids: the cluster IDs, with the current ID first. Each restore gives a cluster a new ID.
+    :param addresses: the members' peer addresses. They include the port, because a host may run members of several
+        clusters.
+    :param members: the members' names.
     """
 
     ids: t.Tuple[str, ...] = ()
@@ -33,14 +35,15 @@ class Identity:
 
     @property
     def label(self) -> str:
-        """For people: the present ID, and the members."""
+        """The current cluster ID and the member names, for messages."""
         return ", ".join([*self.ids[:1], *self.members])
 
     def is_same(self, other: Identity) -> bool | None:
-        """Whether both are the same cluster; ``None`` if that is unknown.
+        """Return whether both identities describe the same cluster, or ``None`` if that is unknown.
 
-        IDs decide. Without them, as before the first start or after all data was lost, a common address does. New
-        machines may have other addresses, so common names of members leave it open.
+        If both have IDs, the IDs decide. IDs are missing before the first start and after all data was lost. In that
+        case, a common peer address means the same cluster. If only member names match, the result is unknown, because
+        new machines may have other addresses. The result is also unknown if there is nothing to compare.
         """
         if self.ids and other.ids:
             return not set(self.ids).isdisjoint(other.ids)
@@ -51,9 +54,14 @@ class Identity:
 
 
 def own_among(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
-    """Whose backups are those of a cluster, from all that are kept: of one, or of several that it may be.
+    """Return the identities under which the backups of ``cluster`` may be stored.
 
-    A cluster that has lost its data has no ID. If nothing has its addresses, either, the names of its members count.
+    ``kept`` are the identities of all stored backups. Identities of the same cluster are merged first. If ``cluster``
+    has an ID, the result is a single identity: ``cluster`` merged with its matches.
+
+    A cluster that has lost its data has no ID, so several stored clusters may match. The result is then the clusters
+    that share a peer address with it or, failing that, the clusters that cannot be ruled out, for example because they
+    share a member name.
     """
     clusters: list[Identity] = []
     for each in kept:
@@ -66,7 +74,7 @@ def own_among(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
 
 
 def _joined(parts: t.Sequence[Identity]) -> Identity:
-    """Parts of one cluster: some remember IDs from before it was restored."""
+    """Merge several identities of one cluster, some of which may have IDs from before a restore."""
     fields = (field.name for field in dataclasses.fields(Identity))
     return Identity(
         *(tuple(dict.fromkeys(value for part in parts for value in getattr(part, name))) for name in fields)
@@ -74,11 +82,11 @@ def _joined(parts: t.Sequence[Identity]) -> Identity:
 
 
 def known_ids(ids: t.Iterable[str]) -> t.Tuple[str, ...]:
-    """Those that no other cluster has, each once."""
+    """Return the cluster IDs without duplicates, empty strings and the ID that all unconfigured servers share."""
     return tuple(cluster_id for cluster_id in dict.fromkeys(ids) if cluster_id not in ("", _UNCONFIGURED))
 
 
 def peer_addresses(urls: t.Iterable[str]) -> t.Tuple[str, ...]:
-    """``HOST:PORT`` for each peer URL that others can use."""
+    """Return the distinct ``HOST:PORT`` of the peer URLs, without loopback addresses."""
     parts = [urlsplit(url) for url in urls]
     return tuple(dict.fromkeys(part.netloc.lower() for part in parts if not is_loopback(part.hostname or "localhost")))

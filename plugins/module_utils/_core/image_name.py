@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names of container images. Pure.
+"""Parse and format the names of container images.
 
-Names are always expanded to include registry and tag, as ``docker`` shows short names and ``podman`` full ones.
+Names are always expanded to include the registry and tag, because Docker shows short names and Podman full names.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class ImageName(t.NamedTuple):
 
     @classmethod
     def parse(cls, text: str, *, tag: str = "latest") -> ImageName:
-        """Parse a full or short name; ``tag`` is the default.
+        """Parse a full or short image name, using ``tag`` if the name has no tag.
 
         :raises ValueError: the name is not valid.
         """
@@ -48,22 +48,25 @@ class ImageName(t.NamedTuple):
 
     @property
     def registry(self) -> str:
-        """The host, with its port if it has one."""
+        """The host of the image registry, including any port."""
         return self.repository.partition("/")[0]
 
     @property
     def tagged(self) -> str:
-        """The name to run. An image that was loaded, not pulled, has no digest that the engine could look up."""
+        """``REPOSITORY:TAG``, the name to run.
+
+        The engine cannot find an image by digest if it was loaded from a file.
+        """
         return f"{self.repository}:{self.tag}"
 
     @property
     def pullable(self) -> str:
-        """The name to pull: with the digest of a pinned image."""
+        """The name to pull: ``REPOSITORY@DIGEST`` for a pinned image, otherwise ``REPOSITORY:TAG``."""
         return f"{self.repository}@{self.digest}" if self.digest else self.tagged
 
     @property
     def version(self) -> str:
-        """The version in the tag, empty if there is none."""
+        """The etcd version in the tag, or an empty string if the tag is not a version."""
         match = _VERSION.match(self.tag)
         version = Version.parse_or_none(match.group(1)) if match else None
         return str(version) if version is not None else ""

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tell from two cluster IDs whether one cluster was restored from the other. Pure.
+"""Determine from two cluster IDs whether one cluster was restored from the other. This module does no I/O.
 
 etcd derives the ID of a restored cluster from the peer URLs and a token. A restore tries tokens until the new ID is
 slightly greater than the old ID. Clusters with the same origin therefore have IDs that are close together, and the
@@ -62,7 +62,11 @@ def choose_token(
 
 @functools.lru_cache(maxsize=None)  # a run makes the same plan twice if it also creates a CA
 def _search_token(prefix: str, members: tuple[bytes, ...], lowest: int, width: int) -> str:
-    """Compute IDs like ``quorum.cluster_id``, but without converting them to strings, which takes half of the time."""
+    """Return the first token ``PREFIX-NUMBER`` that yields one of the ``width`` cluster IDs starting at ``lowest``.
+
+    ``members`` has the sorted and concatenated peer URLs of each member. IDs are computed as in ``quorum.cluster_id``,
+    but without the conversion to strings, which takes half of the time.
+    """
     sha1 = hashlib.sha1
     for number in itertools.count():
         token = f"{prefix}-{number}".encode()

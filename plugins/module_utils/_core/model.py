@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The data model: frozen dataclasses with no behaviour beyond what follows from their fields.
+"""Define the data model: frozen dataclasses whose only behaviour is derived from their fields.
 
 Member and cluster IDs are lower-case hexadecimal strings without leading zeros, as etcdctl prints them. Sizes are in
-bytes, times in seconds. Classes named ``Observed…`` may hold anything; ``Desired`` has been validated. ``encode`` and
-``decode`` convert instances to and from plain data, for modules and plugins.
+bytes, times in seconds. Classes named ``Observed…`` hold unvalidated data from hosts, while ``Desired`` has been
+validated. ``encode`` and ``decode`` convert instances to and from plain data, for modules and plugins.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from .version import Version
 
 
 class Clock(t.Protocol):
-    """The part of the module ``time`` that is used here, replaceable by tests."""
+    """The functions of the ``time`` module that the collection uses. Tests pass a fake clock."""
 
     def monotonic(self) -> float:
         pass
@@ -34,7 +34,7 @@ class Clock(t.Protocol):
 
 
 class RunCommand(t.Protocol):
-    """``AnsibleModule.run_command``, replaceable by tests."""
+    """The signature of ``AnsibleModule.run_command``. Tests pass a fake function."""
 
     def __call__(
         self,
@@ -62,20 +62,21 @@ class Member:
 
     @property
     def started(self) -> bool:
-        """Whether it has ever published itself."""
+        """Whether the member has ever started and published its client URLs."""
         return bool(self.client_urls)
 
     @property
     def label(self) -> str:
-        """For messages: a member that never started may have no name."""
+        """The name for messages, or the ID if the member has no name because it has never started."""
         return self.name or self.id
 
 
 @dataclasses.dataclass(frozen=True)
 class Status:
-    """The answer of ``Maintenance.Status``. ``leader_id`` is empty if there is none.
+    """The response to ``Maintenance.Status``.
 
-    ``downgrade`` is the target of a downgrade in progress, empty if there is none, and always before 3.6.
+    ``leader_id`` is empty if the server has no leader. ``downgrade`` is the target version of a downgrade in progress.
+    It is empty if there is no downgrade, and always empty before etcd 3.6.
     """
 
     member_id: str
@@ -95,20 +96,23 @@ class Status:
 
 
 def leader_of(statuses: t.Iterable[Status]) -> str:
-    """The leader's ID at the highest term: after an election, some servers still report the previous leader."""
+    """Return the leader's ID as reported at the highest raft term, or an empty string if no server has a leader.
+
+    The term matters because some servers still report the previous leader after an election.
+    """
     named = [status for status in statuses if status.leader_id]
     return max(named, key=lambda status: status.raft_term).leader_id if named else ""
 
 
 @dataclasses.dataclass(frozen=True)
 class Alarm:
-    """``kind`` is ``NOSPACE`` or ``CORRUPT``."""
+    """An alarm of a member. ``kind`` is ``NOSPACE`` or ``CORRUPT``."""
 
     member_id: str
     kind: str
 
 
-# The kind of alarm by which etcd refuses all writes that take space.
+# While this alarm is raised, etcd rejects all writes that need space.
 NOSPACE = "NOSPACE"
 
 _DEFAULT_QUOTA = 2 * 2**30
@@ -117,14 +121,17 @@ _LARGEST_REQUEST = 3 * 2**19  # etcd's default for max-request-bytes
 
 @dataclasses.dataclass(frozen=True)
 class Space:
-    """The size of a member's database file, and its ``quota-backend-bytes``: 0 is etcd's default, negative no limit."""
+    """The size of a member's database file, and its ``quota-backend-bytes``.
+
+    A quota of 0 means etcd's default, and a negative quota means no limit.
+    """
 
     size: int
     quota: int
 
     @property
     def has_room(self) -> bool:
-        """Whether etcd accepts another request of any size. Free pages within the file do not count."""
+        """Whether a request of the maximum size still fits into the quota. Free pages in the file count as used."""
         return self.quota < 0 or self.size + _LARGEST_REQUEST < self.limit
 
     @property
@@ -134,12 +141,12 @@ class Space:
 
     @property
     def least_quota(self) -> int:
-        """The smallest quota with room, in bytes."""
+        """The smallest quota for which ``has_room`` is true, in bytes."""
         return self.size + _LARGEST_REQUEST + 1
 
     @property
     def percent(self) -> int:
-        """How much of the quota the file has reached."""
+        """The file size as a percentage of the quota, or 0 if there is no limit."""
         return 0 if self.quota < 0 else 100 * self.size // self.limit
 
     def __str__(self) -> str:
@@ -148,7 +155,7 @@ class Space:
 
 @dataclasses.dataclass(frozen=True)
 class Versions:
-    """The answer of ``GET /version``. ``cluster`` is empty until a new cluster has decided on its version."""
+    """The response to ``GET /version``. ``cluster`` is empty until a new cluster has decided on its version."""
 
     server: str
     cluster: str = ""
@@ -167,12 +174,12 @@ def size_text(size: int) -> str:
 
 # --- what a host shows (module server_info) -----------------------------------------------------------------------
 #
-# The module returns this, and documents each field: the texts are there only.
+# The module returns these classes. Their fields are described only in its RETURN documentation.
 
 
 @dataclasses.dataclass(frozen=True)
 class ObservedSystem:
-    """The machine."""
+    """The operating system, names and addresses of a host."""
 
     hostname: str
     default_address: str
@@ -193,7 +200,7 @@ class ObservedSystem:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedPath:
-    """An existing directory. Owner and group are IDs if they have no name."""
+    """An existing directory. ``owner`` and ``group`` are numeric IDs if they have no name."""
 
     path: str
     owner: str
@@ -212,7 +219,7 @@ class UnsafePath:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedRelease:
-    """A directory that contains ``etcd``, or an image."""
+    """A directory that contains the ``etcd`` binary, or a container image."""
 
     path: str
     version: str
@@ -221,7 +228,7 @@ class ObservedRelease:
 
 @dataclasses.dataclass(frozen=True)
 class Keeper:
-    """What keeps a server running that another tool has put into a container, or made a part of itself."""
+    """The supervisor of an unmanaged server that runs in a container or is embedded in another program."""
 
     kind: str
     name: str
@@ -256,7 +263,7 @@ class ObservedService:
 
 @dataclasses.dataclass(frozen=True)
 class PastChange:
-    """What this collection did to an instance."""
+    """A record of a change that this collection has made to an instance."""
 
     time: float
     text: str
@@ -265,7 +272,7 @@ class PastChange:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedFiles:
-    """The files of an instance, with secrets hidden; ``None`` for those that do not exist."""
+    """The files of an instance, with secrets hidden. A field is ``None`` if its file does not exist."""
 
     environment: t.Optional[t.Dict[str, str]] = None
     bootstrap: t.Optional[t.Dict[str, str]] = None
@@ -283,7 +290,10 @@ class ObservedFiles:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedProcess:
-    """The running etcd, with secrets hidden. ``environment`` also has what flags and a configuration file set."""
+    """The running etcd process, with secrets hidden.
+
+    ``environment`` also includes the settings from flags and from a configuration file, converted to variables.
+    """
 
     pid: int
     executable: str
@@ -316,7 +326,7 @@ class Listener:
 
 @dataclasses.dataclass(frozen=True)
 class DataMove:
-    """A directory of a member that is desired elsewhere."""
+    """A move of a member's data or WAL directory from ``path`` to its desired location, ``target``."""
 
     path: str
     target: str
@@ -362,7 +372,7 @@ class ObservedData:
 
     @property
     def ids(self) -> t.Tuple[str, ...]:
-        """All IDs that the cluster had, the present one first."""
+        """All IDs that the cluster has had, with the current ID first."""
         return (self.cluster_id, *self.former_ids)
 
     @property
@@ -372,7 +382,11 @@ class ObservedData:
 
     @property
     def aside_command(self) -> str:
-        """The command that moves it aside. The directory itself may be a mount point, and the log elsewhere."""
+        """The shell command that moves the data aside.
+
+        The command renames ``member``, because the data directory itself may be a mount point. It also renames a
+        separate WAL directory.
+        """
         command = f"mv {self.path}/member {self.path}/.aside-member"
         apart = self.wal_path != f"{self.path}/member/wal"
         return f"{command}; mv {self.wal_path} {self.wal_path}.aside" if apart else command
@@ -380,10 +394,11 @@ class ObservedData:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedEndpoint:
-    """The answers of one endpoint.
+    """The responses of one endpoint.
 
-    ``denied``: a certificate is the reason if ``versions`` is ``None``, or else the lack of a user. ``last_known`` is
-    requested only from a server without a leader.
+    ``denied`` means that the endpoint has denied access: because of a certificate if ``versions`` is ``None``,
+    otherwise for lack of a valid user. ``last_known`` is the server's own copy of the member list, which is requested
+    only from a server without a leader.
     """
 
     endpoint: str
@@ -399,13 +414,13 @@ class ObservedEndpoint:
 
     @property
     def may_be_healthy(self) -> bool:
-        """Whether it is healthy, or denies access to its health."""
+        """Whether the endpoint is healthy, or a certificate problem has prevented the health check."""
         return self.healthy or (self.denied and self.versions is None)
 
 
 @dataclasses.dataclass(frozen=True)
 class ObservedCertificate:
-    """A file of certificates. ``text`` is empty where it cannot be read or is too long."""
+    """A file of certificates. ``text`` is empty if the file cannot be read or is too long."""
 
     path: str
     text: str
@@ -418,7 +433,7 @@ class ObservedCertificate:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedBackup:
-    """The newest snapshot of the cluster on a host, and the timer that takes them."""
+    """The newest snapshot of the cluster on a host, and the state of the timer for scheduled snapshots."""
 
     path: str = ""
     member: str = ""
@@ -445,7 +460,7 @@ class ObservedBackup:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedZone:
-    """A zone of firewalld with some of the host's addresses."""
+    """A firewalld zone that applies to some of the host's addresses."""
 
     name: str
     addresses: t.Tuple[str, ...]
@@ -454,7 +469,7 @@ class ObservedZone:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedFirewall:
-    """A firewall that ``ufw`` or ``firewalld`` manages. What it has closed there is for the default zone."""
+    """A firewall that ``ufw`` or ``firewalld`` manages. With firewalld, ``closed`` refers to the default zone."""
 
     name: str
     closed: t.Tuple[int, ...] = ()
@@ -463,7 +478,7 @@ class ObservedFirewall:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedPolicy:
-    """What SELinux and fapolicyd go by on a machine that has one of them."""
+    """The SELinux labels and the fapolicyd trust on a host that uses SELinux or fapolicyd."""
 
     labels: t.Dict[str, str]
     beside_log: t.Tuple[str, ...] = ()
@@ -472,7 +487,7 @@ class ObservedPolicy:
 
 @dataclasses.dataclass(frozen=True)
 class FenceRecord:
-    """The peer URLs of the members, by name, and the IDs that a cluster had before it was restored."""
+    """The input for fencing: the members' peer URLs by name, and the IDs that the cluster had before a restore."""
 
     members: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     former_ids: t.Tuple[str, ...] = ()
@@ -480,7 +495,7 @@ class FenceRecord:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedFence:
-    """What fencing finds on the host of a member in one of two data centers."""
+    """The state of fencing on the host of a member whose cluster spans two data centers."""
 
     record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
     stop: str = ""
@@ -520,29 +535,29 @@ class ObservedHost:
 
     @property
     def unused(self) -> bool:
-        """Whether only a package has started etcd here, and no client has written to it."""
+        """Whether only a distribution package has started etcd here, and no client has written to it."""
         ours = self.files.environment is not None or self.files.bootstrap is not None or self.files.previous
         return self.data.unused and not self.data.held and not ours
 
     @property
     def running(self) -> t.Mapping[str, str]:
-        """The environment of the process; empty if there is none."""
+        """The environment of the running process, or an empty mapping if no server runs."""
         return self.process.environment if self.process is not None else {}
 
     @property
     def environment(self) -> t.Optional[t.Mapping[str, str]]:
-        """What the server runs with, or would be started with; ``None`` if there is neither."""
+        """The environment of the running process, else the content of the environment file, else ``None``."""
         return self.process.environment if self.process is not None else self.files.environment
 
     @property
     def db_size(self) -> int:
-        """The size of the database file in bytes; 0 without data."""
+        """The size of the database file in bytes, or 0 if there is no data."""
         status = self.local.status if self.local is not None else None
         return status.db_size if status is not None else self.data.size
 
     @property
     def version(self) -> t.Optional[Version]:
-        """See :func:`version_of`."""
+        """The etcd version that is running, or that would start. ``None`` if the version is unknown."""
         return version_of(self.local, self.process, self.files, self.releases)
 
 
@@ -552,7 +567,7 @@ def version_of(
     files: ObservedFiles,
     releases: t.Iterable[ObservedRelease],
 ) -> t.Optional[Version]:
-    """The running version, or the one that would start; ``None`` if unknown."""
+    """Return the etcd version that is running, or that would start. Return ``None`` if the version is unknown."""
     if local is not None and local.versions is not None:
         return Version.parse_or_none(local.versions.server)
     current = process.release if process is not None else files.release or ""
@@ -567,7 +582,7 @@ def version_of(
 
 @dataclasses.dataclass(frozen=True)
 class ValidationError:
-    """A problem of the variables. ``subject`` is a variable or host."""
+    """A problem with the inventory variables. ``subject`` is the name of a variable or host."""
 
     subject: str
     problem: str
@@ -579,7 +594,7 @@ class ValidationError:
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """A setting that differs; ``None`` if it is not set. Secrets are hidden."""
+    """A setting that differs. ``before`` or ``after`` is ``None`` if the setting is unset. Secrets are hidden."""
 
     key: str
     before: t.Optional[str]
@@ -593,14 +608,18 @@ class Change:
 
 @dataclasses.dataclass(frozen=True)
 class Desired:
-    """The desired state of a member and its server, validated.
+    """The validated desired state of a member and its server.
 
-    ``environment`` is the environment of a formed member, including the re-bootstrap guard. ``release`` is the target
-    of the release link. ``unit`` is the text of the unit, or the Procfile entry. ``discovery`` is the protocol of the
-    registry if ``bootstrap`` is ``discovery``, and ``registry`` is whether its address is known. ``first_start`` are
-    variables that only a first start reads. ``user`` is the system user of a systemd unit, else empty.
-    ``managed_release``: the role installs the release. ``stands_by``: the member stays a learner.
-    ``fence_record`` is ``None`` if the run leaves fencing as it is.
+    :param release: the target of the release link.
+    :param environment: the environment of the member after its first start, including the re-bootstrap guard.
+    :param unit: the text of the unit, or the Procfile entry.
+    :param user: the system user of a systemd unit. Empty for other deployments.
+    :param discovery: the protocol of the discovery service, if ``bootstrap`` is ``discovery``.
+    :param registry: whether the address of the discovery service is known.
+    :param managed_release: whether the role installs the release.
+    :param stands_by: whether this is a standby member, which stays a learner.
+    :param fence_record: ``None`` if the run leaves fencing unchanged.
+    :param first_start: the variables that etcd reads only at its first start.
     """
 
     host: str
@@ -630,16 +649,19 @@ class Desired:
 
 Words = t.TypeVar("Words")
 
-_UNIONS = (t.Union, getattr(types, "UnionType", t.Union))  # X | None has a type of its own since Python 3.10
+_UNIONS = (t.Union, getattr(types, "UnionType", t.Union))  # X | None has its own type since Python 3.10
 
 
 def hides(text: str) -> bool:
-    """Whether Ansible has masked a password in this text."""
+    """Return whether the string contains one of the masks with which Ansible replaces ``no_log`` values."""
     return "********" in text or "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER" in text
 
 
 def fill(kind: t.Type[Words], values: t.Mapping[str, t.Any], **others: t.Any) -> Words:
-    """An instance of a dataclass: its fields are ``others``, and those ``values`` with their names that are set."""
+    """Build an instance of the dataclass ``kind`` from the matching keys of ``values``.
+
+    Unknown keys and ``None`` values are ignored, and lists become tuples. ``others`` take precedence over ``values``.
+    """
     known = {field.name: values.get(field.name) for field in dataclasses.fields(kind)}  # type: ignore[arg-type]
     plain = {name: tuple(value) if isinstance(value, list) else value for name, value in known.items()}
     return kind(**{**{name: value for name, value in plain.items() if value is not None}, **others})
@@ -652,6 +674,7 @@ def encode(words: t.Any) -> t.Dict[str, t.Any]:
 
 
 def _plain(value: t.Any) -> t.Any:
+    """Convert tuples to lists, recursively."""
     if isinstance(value, dict):
         return {key: _plain(item) for key, item in value.items()}
     return [_plain(item) for item in value] if isinstance(value, (list, tuple)) else value
@@ -674,10 +697,12 @@ def decode(kind: t.Type[Words], data: t.Mapping[str, t.Any]) -> Words:
 
 @functools.lru_cache(maxsize=None)
 def _hints(kind: t.Hashable) -> t.Dict[str, t.Any]:
+    """Return the resolved type hints of a dataclass, which are cached."""
     return t.get_type_hints(kind)
 
 
 def _decode_value(hint: t.Any, value: t.Any) -> t.Any:
+    """Convert a plain value to the type ``hint``, including nested tuples, dictionaries and dataclasses."""
     if hint is t.Any:
         return value
     origin, arguments = t.get_origin(hint), t.get_args(hint)

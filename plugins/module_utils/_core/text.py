@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Text and tables for a terminal, and text that people copy from there. Pure."""
+"""Format text and tables for a terminal, and quote values that users copy from there."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ import unicodedata
 
 _TEMPLATE = re.compile(r"\{[{%#]")
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
-_PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # neither shells nor Ansible change it
+_PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell or for Ansible
 
 
 def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
-    """Lines of equally many cells as indented text, with each column as wide as its longest cell."""
+    """Format rows as the indented lines of a table, with each column as wide as its longest cell."""
     cells = [[printable(cell) for cell in line] for line in lines]
     widths = [max(map(_width, column)) for column in zip(*cells)]
     return [
@@ -28,7 +28,7 @@ def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
 
 
 def printable(text: str) -> str:
-    """Text without characters that control a terminal: these are escaped, except for newlines."""
+    """Escape all unprintable characters except newlines, so that the string cannot control a terminal."""
     return "".join(
         character if character == "\n" or character.isprintable() else character.encode("unicode_escape").decode()
         for character in text
@@ -37,24 +37,24 @@ def printable(text: str) -> str:
 
 def without_control_characters(text: str) -> str:
     """Escape only the characters that control a terminal. Unlike ``printable``, keep tabs and all other Unicode."""
-    # A string without any is returned as it is, with the marks that ansible-core has put on it.
+    # Return the original object if possible, because it carries ansible-core's data tags or unsafe marker.
     if not _CONTROL.search(text):
         return text
     return _CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), text)
 
 
 def quoted(text: str) -> str:
-    """Text between double quotes, which YAML reads as it was."""
+    """Return a string as a double-quoted YAML scalar, with unprintable characters escaped."""
     return printable(json.dumps(text, ensure_ascii=False))
 
 
 def literal(text: str) -> str:
-    """``quoted``, so that Ansible does not take it for a template either."""
+    """Return a string as a double-quoted YAML scalar, tagged ``!unsafe`` if Ansible would treat it as a template."""
     return f"!unsafe {quoted(text)}" if _TEMPLATE.search(text) else quoted(text)
 
 
 def variable_option(name: str, value: str | t.Sequence[str]) -> str:
-    """The option by which a playbook gets a variable, as it is typed in a shell."""
+    """Return the ``-e`` option that passes a string or list to a playbook, quoted for a shell if necessary."""
     texts = [value] if isinstance(value, str) else value
     if all(map(_PLAIN.match, texts)):
         return f"-e {name}={','.join(texts)}"
@@ -63,12 +63,12 @@ def variable_option(name: str, value: str | t.Sequence[str]) -> str:
 
 
 def key_text(key: bytes) -> str:
-    """The name of a key as printable text in one line. Bytes that are no text are escaped."""
+    """Decode an etcd key to a printable string on one line, escaping invalid UTF-8 and control characters."""
     return printable(key.decode("utf-8", "backslashreplace")).replace("\n", "\\n")
 
 
 def shortened(text: str, width: int = 80) -> str:
-    """Text that takes no more columns than this: without its middle, if it is longer."""
+    """Shorten a string to ``width`` terminal columns by replacing its middle with an ellipsis, if it is too long."""
     if _beginning(text, width) == text:
         return text
     end = _beginning(text[::-1], width // 3)[::-1]
@@ -76,7 +76,7 @@ def shortened(text: str, width: int = 80) -> str:
 
 
 def _beginning(text: str, width: int) -> str:
-    """As much of a text as fits."""
+    """Return the longest prefix of a string that fits into ``width`` terminal columns."""
     for position, character in enumerate(text):
         width -= _width(character)
         if width < 0:
@@ -85,7 +85,7 @@ def _beginning(text: str, width: int) -> str:
 
 
 def _width(text: str) -> int:
-    """How many columns of a terminal it takes. Chinese characters take two, and combining ones none."""
+    """Return the width of a string in terminal columns. Wide characters count twice, and combining marks not at all."""
     return sum(
         0 if unicodedata.category(character) in {"Mn", "Me"} else 1 + (unicodedata.east_asian_width(character) in "WF")
         for character in text

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep the passwords in the URLs of mirrors out of results and logs, and put them back for the download. Pure."""
+"""Mask the passwords in mirror URLs for results and logs, and restore them for the download."""
 
 from __future__ import annotations
 
@@ -33,5 +33,6 @@ def with_password(url: str, known_urls: t.Iterable[object]) -> str:
 
 
 def _origin(masked_url: str) -> tuple[str, str]:
+    """Return ``SCHEME://USER`` and ``HOST:PORT`` of a URL whose password is masked."""
     scheme_and_user, _mask, rest = masked_url.partition(f":{_MASK}@")
     return scheme_and_user, rest.partition("/")[0]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Versions of etcd."""
+"""Parse and compare etcd versions."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _VERSION = re.compile(r"v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})\Z")
 
 
 class Version(t.NamedTuple):
-    """An exact release of etcd, such as 3.6.16. Ordered as numbers."""
+    """An exact release of etcd, such as 3.6.16. Versions compare numerically."""
 
     major: int
     minor: int
@@ -23,7 +23,7 @@ class Version(t.NamedTuple):
     def parse(cls, text: str) -> Version:
         """Parse ``3.6.16`` or ``v3.6.16``.
 
-        :raises ValueError: anything else, including pre-releases, ranges and minor versions.
+        :raises ValueError: the string has another format, such as a pre-release, a range or a minor version.
         """
         match = _VERSION.match(text)
         if match is None:
@@ -32,7 +32,7 @@ class Version(t.NamedTuple):
 
     @classmethod
     def parse_or_none(cls, text: str | None) -> Version | None:
-        """Parse an observed version, which may be missing or invalid."""
+        """Parse a version, and return ``None`` if the string is missing or invalid."""
         try:
             return cls.parse(text) if text else None
         except ValueError:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Recognize the certificates that the collection manages by their file names. Pure.
+"""Recognize the certificates that the collection manages by their file names. This module does no I/O.
 
 Another tool may keep its certificates in the same directory, even under the same names. But only the collection names
 CA files after a digest of their content.
@@ -32,5 +32,8 @@ def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
 
 
 def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
-    """Return the names in an instance's TLS directory that belong to files of the collection."""
+    """Return the names in an instance's TLS directory that belong to files of the collection.
+
+    The result is empty unless the directory has a CA file that the collection has named.
+    """
     return tuple(name for name in names if _OWN.fullmatch(name)) if any(map(is_authority, names)) else ()

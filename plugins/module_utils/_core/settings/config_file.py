@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Convert a file for etcd's ``--config-file`` to the equivalent environment variables. Pure.
+"""Convert a file for etcd's ``--config-file`` to the equivalent environment variables. This module does no I/O.
 
 The content may come from a compromised host. It is only composed into YAML nodes, so no tag constructs an object.
 """
@@ -77,6 +77,7 @@ def _flags(document: t.Any) -> t.Iterator[tuple[str, t.Any]]:
 
 
 def _entries(mapping: t.Any) -> list[tuple[str, t.Any]]:
+    """Return the items of a mapping whose keys look like flag names, or an empty list for any other value."""
     if not isinstance(mapping, dict):
         return []
     return [(key, value) for key, value in mapping.items() if _KEY.fullmatch(key)]

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where a host has the ports and volumes of a container. Pure."""
+"""Map the ports and volumes of a container to its host. This module does no I/O.
+
+A ``container`` parameter is the output of ``docker inspect`` or ``podman inspect`` for one container.
+"""
 
 from __future__ import annotations
 
@@ -12,18 +15,21 @@ import urllib.parse
 
 from ..address import bracketed, is_loopback
 
-# The host's addresses with ports, such as ``127.0.0.1:2379``, by the port in the container.
+# Maps a port in the container to the host addresses at which it is published, such as ``127.0.0.1:2379``.
 Published = t.Mapping[str, t.Sequence[str]]
 
 CLIENTS = "ETCD_LISTEN_CLIENT_URLS"
 _VOLUME = re.compile(r"/.+/volumes/([^/]+)/_data(?=/|\Z)")
 _ANONYMOUS = re.compile(r"[0-9a-f]{64}\Z")
-_SCHEDULERS = {"com.docker.swarm.": "Docker Swarm", "com.hashicorp.nomad.": "Nomad"}  # by their labels
+_SCHEDULERS = {"com.docker.swarm.": "Docker Swarm", "com.hashicorp.nomad.": "Nomad"}  # by label prefix
 _DEFAULTS = {CLIENTS: "http://localhost:2379", "ETCD_LISTEN_PEER_URLS": "http://localhost:2380"}
 
 
 def published_ports(container: t.Mapping[str, t.Any]) -> dict[str, tuple[str, ...]]:
-    """The TCP ports in an engine's description of a container. An empty address stands for all."""
+    """Return the published TCP ports of an inspected container, as ``{container port: ("HOST:PORT", ...)}``.
+
+    An empty host address means all addresses, and is returned as ``0.0.0.0``.
+    """
     ports = {}
     for port, places in (container.get("NetworkSettings", {}).get("Ports") or {}).items():
         number, _slash, protocol = port.partition("/")
@@ -34,53 +40,58 @@ def published_ports(container: t.Mapping[str, t.Any]) -> dict[str, tuple[str, ..
 
 
 def labels_of(container: t.Mapping[str, t.Any]) -> t.Mapping[str, str]:
-    """The labels in an engine's description of a container."""
+    """Return the labels of an inspected container."""
     return container.get("Config", {}).get("Labels") or {}
 
 
 def restart_policy(container: t.Mapping[str, t.Any]) -> str:
-    """When its engine starts a container again, as ``--restart`` takes it; empty for never."""
+    """Return a container's restart policy in the format of ``--restart``, or an empty string for ``no``."""
     policy = container["HostConfig"]["RestartPolicy"]
     name, retries = policy["Name"], policy.get("MaximumRetryCount")
     return "" if name == "no" else f"{name}:{retries}" if retries else str(name)
 
 
 def volume_of(path: str) -> str:
-    """The directory of the engine's volume that a path is in; empty if it is in none.
+    """Return the directory of the Docker or Podman volume that contains ``path``, or an empty string.
 
-    Engines delete volumes that no container uses any more, at a command for all of them.
+    Data in a volume is at risk, because a single prune command deletes all volumes that no container uses.
     """
     match = _VOLUME.match(path)
     return match.group() if match else ""
 
 
 def ends_with_container(path: str, container: t.Mapping[str, t.Any]) -> bool:
-    """Whether a path is in a volume without a name, and its engine removes the container as soon as it stops."""
+    """Return whether ``path`` is in an anonymous volume that is deleted when the container stops (``--rm``)."""
     match = _VOLUME.match(path)
     is_anonymous = match is not None and _ANONYMOUS.match(match.group(1)) is not None
     return is_anonymous and bool(container.get("HostConfig", {}).get("AutoRemove"))
 
 
 def scheduler_of(container: t.Mapping[str, t.Any]) -> str:
-    """What starts another container as soon as this one stops, on any machine; empty if nothing does."""
+    """Return ``Docker Swarm`` or ``Nomad`` if that scheduler manages the container, otherwise an empty string.
+
+    A scheduler starts a replacement, possibly on another machine, as soon as the container stops.
+    """
     labels = tuple(labels_of(container))
     return next((name for prefix, name in _SCHEDULERS.items() if any(label.startswith(prefix) for label in labels)), "")
 
 
 def shares_network(container: t.Mapping[str, t.Any]) -> bool:
-    """Whether it has the network of another container, as those of a pod have."""
+    """Return whether the container uses the network namespace of another container, as in a pod."""
     return str(container["HostConfig"].get("NetworkMode")).startswith("container:")
 
 
 def reaches_clients(environment: t.Mapping[str, str], published: Published) -> bool:
-    """Whether anybody outside the container reaches the server: it listens where a published port leads."""
+    """Return whether clients outside the container can reach the server through a published port."""
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
     return any(_places(urllib.parse.urlsplit(url.strip()), published) for url in urls)
 
 
 def seen_from_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:
-    """The settings with which a server on the host itself is reached by the same machines as the one in the container:
-    it listens where ports are published, and on loopback for the others.
+    """Return the settings of a server in a container, with the listen URLs translated for a server on the host.
+
+    The same machines can reach the translated server: it listens on the published addresses, and on loopback for ports
+    that are not published.
     """
     settings = {**{name: url for name, url in _DEFAULTS.items() if not environment.get(name)}, **environment}
     return {
@@ -90,6 +101,7 @@ def seen_from_host(environment: t.Mapping[str, str], published: Published) -> di
 
 
 def _translated(urls: str, published: Published) -> str:
+    """Replace each of a container's comma-separated listen URLs with its published addresses, or with loopback."""
     found: dict[tuple[str, str], str] = {}
     for url in urls.split(","):
         parts = urllib.parse.urlsplit(url.strip())
@@ -101,11 +113,14 @@ def _translated(urls: str, published: Published) -> str:
         for place in _places(parts, published) or [f"127.0.0.1:{own or port}"]:
             host, _colon, host_port = place.rpartition(":")
             found[host, host_port] = f"{parts.scheme}://{place}"
-    # A server on all addresses has the port everywhere, and with IPv4's also on those of IPv6.
+    # A wildcard address covers all other addresses with the same port, and 0.0.0.0 covers IPv6 too.
     everywhere = {port: host for host, port in sorted(found, reverse=True) if host in ("0.0.0.0", "[::]")}
     return ",".join(url for (host, port), url in found.items() if everywhere.get(port, host) == host)
 
 
 def _places(url: urllib.parse.SplitResult, published: Published) -> t.Sequence[str]:
-    """Where the host has a listener of the container. What it has on its own loopback, no published port reaches."""
+    """Return the ``HOST:PORT`` addresses at which the host publishes a listen URL of the container.
+
+    The result is empty for a URL on the container's loopback interface, which no published port reaches.
+    """
     return () if is_loopback(url.hostname or "") else published.get(str(url.port or ""), ())

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Environment files in the syntax of systemd and of container engines. Pure.
+"""Render and parse environment files in the syntax of systemd and of container engines. This module does no I/O.
 
-The program that archives logs on hosts imports this.
+The host tool imports this module to archive the WAL.
 """
 
 from __future__ import annotations
@@ -19,12 +19,13 @@ from ..errors import InvalidInput
 LARGEST = 128 * 1024
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*\Z")
-# Needs no quotes for systemd, docker, podman and shells.
+# Values that need no quotes for systemd, Docker, Podman and shells.
 _PLAIN = re.compile(r"[A-Za-z0-9%+,./:=@_\[\]-]*\Z")
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 _SPECIAL = re.compile(r'([\\"$`])')
 
-# A backslash escapes any character and joins lines; between double quotes only some. It also continues a comment.
+# A backslash escapes any character, but only some characters between double quotes. At the end of a line, a backslash
+# continues the line, even in a comment.
 _PART = re.compile(r"""'([^']*)'?|"((?:\\[\s\S]|[^"\\])*)"?""")
 _ESCAPED = re.compile(r'\\(?:\n|(["\\`$]))')
 _ESCAPED_BARE = re.compile(r"\\(?:[\n\r]|([\s\S]?))")
@@ -52,20 +53,21 @@ def render_raw(environment: t.Mapping[str, str]) -> str:
 
 
 def unprintable(value: str) -> bool:
-    """Whether it contains control characters or lone surrogates, which environment files cannot represent."""
+    """Return whether a value has control characters or lone surrogates, which environment files cannot represent."""
     return any(unicodedata.category(character) in ("Cc", "Cs") for character in value)
 
 
 def too_large(key: str, value: str) -> bool:
-    """Whether the kernel would refuse to execute a program with this variable."""
+    """Return whether a variable is so large that the kernel would refuse to start a process with it."""
     return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > LARGEST
 
 
 def parse(text: str) -> dict[str, str]:
     """Parse an environment file as systemd does, with quotes, escapes, comments and continued lines.
 
-    Like systemd, ignores lines without ``=`` or a valid name, and values with control characters other than tab and
-    newline. The last of several values counts. Use ``parse_raw`` for the output of ``render_raw``.
+    Like systemd, ignore lines without ``=`` or a valid name, and values with control characters other than tab and
+    newline. If a variable is set several times, the last value wins. Use ``parse_raw`` for the output of
+    ``render_raw``.
     """
     return {key: value for key, value in _assignments(text) if _NAME.match(key) and not _CONTROL.search(value)}
 
@@ -77,12 +79,17 @@ def parse_raw(text: str) -> dict[str, str]:
 
 
 def _quoted(value: str) -> str:
+    """Escape a value and put it in double quotes, unless it is safe without quotes."""
     if _PLAIN.match(value):
         return value
     return '"' + _SPECIAL.sub(r"\\\1", value) + '"'
 
 
 def _checked(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
+    """Yield the names and values of the variables, sorted by name.
+
+    :raises InvalidInput: a name is invalid, or a value has control characters or is too large.
+    """
     for key, value in sorted(environment.items()):
         if not _NAME.match(key):
             raise InvalidInput(
@@ -97,8 +104,10 @@ def _checked(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
 
 
 def _assignments(text: str) -> t.Iterator[tuple[str, str]]:
-    """All assignments as systemd 252 reads them (``src/basic/env-file.c``): any number of quoted parts, then possibly
-    an unquoted one, in which quotes have no meaning.
+    """Yield the name and value of each assignment, as systemd 252 reads them (``src/basic/env-file.c``).
+
+    A value consists of any number of quoted parts, optionally followed by an unquoted part, in which quotes have no
+    special meaning.
     """
     for line in _LINE_OF_SYSTEMD.finditer(text):
         if line["equals"]:
@@ -107,4 +116,5 @@ def _assignments(text: str) -> t.Iterator[tuple[str, str]]:
 
 
 def _joined(escaped: t.Pattern[str], text: str) -> str:
+    """Resolve the backslash escapes that match ``escaped``, and join continued lines."""
     return escaped.sub(lambda match: match[1] or "", text)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The environment variables of a server: file syntax, secrets and differences. Pure."""
+"""Compare the environment variables of servers, and hide the secrets among them. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from .envfile import parse, parse_raw, render_quoted, render_raw
 # Variables whose values are never displayed.
 SECRETS = frozenset({"ETCD_DISCOVERY_PASSWORD"})
 
-# Prefixes of the variables that only a first start reads. ETCD_INITIAL_ELECTION_TICK_ADVANCE is not one of them.
+# Prefixes of the variables that etcd reads only at its first start. They exclude ETCD_INITIAL_ELECTION_TICK_ADVANCE.
 BOOTSTRAP = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCD_DISCOVERY")
 
-# Variables of the machine that etcd reads and the collection does not manage.
+# Variables that etcd reads, but that describe the machine. The collection does not manage them.
 NO_SETTINGS = ("ETCD_UNSUPPORTED_ARCH",)
 
 # Prefix of the variables with digests of files, see ``startup_files``.
@@ -50,11 +50,15 @@ class _Hidden(str):
 
 
 def redact(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Hide the secrets. Within this process, hidden values can still be compared."""
+    """Return a copy of the environment in which secrets are displayed as ``***``.
+
+    Within this process, hidden values still compare by their real content.
+    """
     return {key: _hide(value) if key in SECRETS and value else value for key, value in environment.items()}
 
 
 def _hide(value: str) -> _Hidden:
+    """Wrap a secret in a string that is displayed as ``***``."""
     if isinstance(value, _Hidden):
         return value
     hidden = _Hidden("***")
@@ -65,9 +69,10 @@ def _hide(value: str) -> _Hidden:
 def changes(
     before: t.Mapping[str, str], after: t.Mapping[str, str], *, ignore: tuple[str, ...] = BOOTSTRAP
 ) -> tuple[Change, ...]:
-    """Return the differences between two environments, sorted, with secrets hidden.
+    """Return the differences between two environments, sorted by name and with secrets hidden.
 
-    Ignores variables with the prefixes ``ignore``, and digests of files that only one environment has.
+    Ignore variables that start with a prefix in ``ignore``, variables that the collection does not manage, and file
+    digests that only one of the environments has.
     """
     before, after = redact(before), redact(after)
     keys = [

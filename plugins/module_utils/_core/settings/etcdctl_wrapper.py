@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The shell script ``etcdctl`` of an instance, and its environment file for shells. Pure.
+"""Render the ``etcdctl`` wrapper script of an instance, and its environment file for shells.
 
 The script connects to the instance's server without any option. etcdctl exits if a setting is given as an option and as
 a variable, even an empty variable, and a container's variables cannot be unset. So the script converts the connection
@@ -22,7 +22,12 @@ _NO_PROXY = "${NO_PROXY:-${no_proxy-}}"
 
 
 class Command(t.NamedTuple):
-    """``link`` is where the command is on the PATH. ``program`` runs etcdctl; it may do so in a ``container``."""
+    """The ``etcdctl`` wrapper of an instance.
+
+    :param link: the path of the wrapper's link in a directory on the PATH.
+    :param program: the command line that runs etcdctl, or that enters the container.
+    :param container: the name of the container in which etcdctl runs. Empty if etcdctl runs on the host.
+    """
 
     link: str
     program: tuple[str, ...]
@@ -38,9 +43,10 @@ def render_environment(environment: t.Mapping[str, str]) -> str:
 
 
 def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
-    """Render the command as a shell script. ``environment`` has the variables for etcdctl on the host.
+    """Render the wrapper as a shell script. ``environment`` has the variables for etcdctl on the host.
 
-    The caller's own variables take precedence. A container has its variables already.
+    The caller's own variables take precedence. ``environment`` is ignored for a container, which already has its
+    variables.
     """
     names = [f"ETCDCTL_{option.upper()}" for option in _OPTIONS]
     lines = ["#!/bin/sh", "# etcdctl for one instance, written by quorum.etcd. Options and variables take precedence."]
@@ -65,4 +71,5 @@ def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
 
 
 def _assignment(name: str, value: str) -> str:
+    """Return a shell assignment that keeps the variable's existing value. For ``NO_PROXY``, combine both values."""
     return f"{name}={value},{_NO_PROXY}" if name == "NO_PROXY" else f"{name}=${{{name}:-{value}}}"

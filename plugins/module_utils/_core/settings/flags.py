@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Convert etcd's flags to the equivalent environment variables. Pure."""
+"""Convert etcd's flags to the equivalent environment variables. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def variable_of(flag: str) -> str:
 
 
 def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
-    """Parse flags such as ``--name=n1``, ``-name n1`` or ``--enable-pprof``, by the names of their variables.
+    """Convert flags such as ``--name=n1``, ``-name n1`` or ``--enable-pprof`` to ``ETCD_*`` variables.
 
     A flag without a value is ``true``.
     """
@@ -71,5 +71,8 @@ def is_proxy(settings: t.Mapping[str, str]) -> bool:
 
 
 def flag_changes(process: ObservedProcess) -> tuple[Change, ...]:
-    """Return the change that removes flags from the command line: managed servers only use variables."""
+    """Return a change that removes the flags from the command line, or an empty tuple if the process has no flags.
+
+    Managed servers are configured only with environment variables.
+    """
     return (Change("command line", "with flags", None),) if process.arguments else ()

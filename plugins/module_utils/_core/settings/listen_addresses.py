@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The addresses on which a server listens, and conflicts with other processes. Pure."""
+"""Determine the addresses on which a server listens, and their conflicts with other processes, without I/O."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
 
 
 def settings_with(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
-    """Return the settings, such as ``listen-metrics-urls``, that listen on an address or port."""
+    """Return the names of the settings, such as ``listen-metrics-urls``, whose host or port equals ``text``."""
     return tuple(
         name[len("ETCD_") :].lower().replace("_", "-")
         for name in environment
@@ -42,7 +42,10 @@ def settings_with(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...
 
 
 def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[str]) -> tuple[str, ...]:
-    """Return the addresses that no interface has. ``assigned`` are the host's addresses, empty if unknown."""
+    """Return the IP addresses to listen on that no interface of the host has, except loopback and wildcard addresses.
+
+    ``assigned`` are the host's addresses. If they are unknown, ``assigned`` and the result are empty.
+    """
     specific = [
         str(ip) for ip in (ip_of(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified
     ]
@@ -52,10 +55,10 @@ def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[
 def port_conflicts(
     addresses: t.Iterable[Address], listeners: t.Iterable[Listener], *, service: str, proxy: bool = True
 ) -> tuple[str, ...]:
-    """Describe each port on which another process listens.
+    """Return a message for each port in ``addresses`` on which another process already listens.
 
-    The service itself does not count, nor its ``proxy`` if the collection has set it up, which stops before the server
-    starts.
+    The service itself is not a conflict. Neither is its proxy if ``proxy`` is true, which means that the collection has
+    set up the proxy and stops it before the server starts.
     """
     own = (f"{service}.service", *([f"{service}-proxy.service"] if proxy else []))
     others = [listener for listener in listeners if listener.unit not in own]

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a server has besides the settings of etcd, in the words of systemd, whatever runs it. Pure.
+"""Describe the runtime setup of a server, apart from etcd's settings, as systemd directives.
 
-A unit, a container and a process all become directives such as ``LimitNOFILE=400000``: one comparison then tells what
-another unit lacks, and the same lines in a drop-in keep it.
+Units, containers and processes are all converted to directives such as ``LimitNOFILE=400000``. A single comparison then
+shows what a new unit lacks, and the user can keep it by copying the same lines to a drop-in. This module does no I/O.
 """
 
 from __future__ import annotations
@@ -14,25 +14,25 @@ import posixpath
 import re
 import typing as t
 
-# The values of each directive. Those of most have one, and the last one counts.
+# The values of each directive. Most directives have a single value, and the last assignment wins.
 Directives = t.Mapping[str, t.Sequence[str]]
 
-# What no directive says: other containers that reach the server's own by its name.
+# A pseudo-directive for a container network, in which other containers reach the server's container by name.
 NETWORK = "network"
 
 _CONTINUED = re.compile(r"\\\n(?:[ \t]*[#;].*\n)*")
-_NAME = re.compile(r"[A-Z]\w+\Z")  # others are what is left of a command whose lines do not continue
-# Programs that only start another one, and may wait for it.
+_NAME = re.compile(r"[A-Z]\w+\Z")  # any other "name" is part of a command that lacks a line continuation
+# Programs that only start another program, and may wait for it.
 STARTER = re.compile(
     r"(?:a|ba|da|k|mk|z)?sh[\d.-]*\Z"
     r"|(?:busybox|dumb-init|env|flock|runuser|setpriv|su|sudo|systemd-cat|time|timeout|tini)\Z"
 )
-# These add to what there is, and so do commands.
+# Directives whose assignments accumulate instead of replacing each other. Commands are among them.
 _LISTS = re.compile(
     r"Exec|(?:Unset)?Environment|(?:After|Alias|Before|BindsTo|Conflicts|On(?:Failure|Success)|PartOf"
     r"|Re(?:quire[sd](?:By)?|quisite)|RequiresMountsFor|Upholds|WantedBy|Wants)\Z"
 )
-# What every unit has in its own way, and with the same effect: how etcd starts, stops and is kept from harm.
+# Directives that control how etcd starts, stops and is sandboxed. The collection's unit has its own equivalents.
 _OWN = re.compile(
     r"(?:Ambient|Capability|Configuration|Group|Inaccessible|Kill|LockPersonality|Logs|MemoryDeny|NoNew|Notify"
     r"|Private(?!Network)|Protect|Read(?:Only|Write)|Remove|Restart|Restrict|Runtime|Secure|Send|StartLimit|State"
@@ -42,25 +42,29 @@ _OWN = re.compile(
     r"|RootDirectoryStartOnly|SourcePath|Standard(?:Error|Input|Output)|SuccessExitStatus|Type|UMask|UnsetEnvironment"
     r"|WorkingDirectory)\Z"
 )
-# Units that are there before any service, or that only a container needs, and the second name that packages give.
-# Podman writes two for a container, and what is off needs no line.
+# Values that are not worth reporting: units that precede every service or that only containers need, the aliases that
+# packages add, two specifiers that Podman writes for a container, and "no".
 _USUAL = re.compile(
     r"(?:basic|default|local-fs|multi-user|network|network-online|nss-lookup|remote-fs|sysinit|syslog|system|time-sync)"
     r"\.target\Z|(?:containerd|docker|etcd[23]?|podman|(?:NetworkManager|systemd-networkd)-wait-online)"
     r"\.(?:service|socket)\Z|%N\Z|%t/containers\Z|no\Z"
 )
-# Programs that run etcd, or prepare directories and containers for it, which the collection does in its own way.
+# Programs that run etcd, or prepare directories and containers for it. The collection does both itself.
 _RUNNING = re.compile(rf"(?:docker|etcd(?:\W?v?\d.*)?|podman)\Z|{STARTER.pattern}")
 _PREPARING = re.compile(r"(?:chmod|chown|docker|echo|etcd|install|kill|mkdir|podman|runc|sleep|test|true)\Z")
-_PATH_OR_NAME = re.compile(r"[\w/][\w/.-]*\Z")  # neither an option nor a variable, which may have a secret
+_PATH_OR_NAME = re.compile(r"[\w/][\w/.-]*\Z")  # neither an option nor a variable, which may contain a secret
 _SHELL = re.compile(r"(?:a|ba|da)?sh\Z")
 _SEPARATOR = re.compile(r"&&|\$\(|[;|`]")
-# What Go's runtime and libraries read.
+# Variables that Go's runtime and standard library read.
 _VARIABLES = re.compile(r"GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT_(?:DIR|FILE)|TZ\Z")
 
 
 def directives(unit: str) -> dict[str, list[str]]:
-    """The values of each directive, as systemd reads them. An empty one takes back those before it."""
+    """Parse a unit into the values of each directive, as systemd does.
+
+    An empty assignment resets the directive. List directives accumulate values, and other directives keep the last
+    value.
+    """
     values: dict[str, list[str]] = {}
     for line in _CONTINUED.sub(" ", unit).splitlines():
         name, equals, value = (word.strip() for word in line.partition("="))
@@ -76,7 +80,10 @@ def directives(unit: str) -> dict[str, list[str]]:
 
 
 def of_unit(unit: str) -> dict[str, list[str]]:
-    """What a unit does besides running etcd. Commands are without their arguments, which may have secrets."""
+    """Return the directives of a unit that do more than run etcd, such as limits, dependencies and hooks.
+
+    Commands are returned without their arguments, which may contain secrets.
+    """
     found: dict[str, list[str]] = {}
     for name, values in directives(unit).items():
         if _OWN.match(name):
@@ -97,9 +104,9 @@ def of_unit(unit: str) -> dict[str, list[str]]:
 
 
 def _program_to_keep(command: str) -> list[str]:
-    """Return the program of a hook, or nothing if the hook only prepares directories or containers for etcd.
+    """Return the executable of a hook as a list, or an empty list if the hook only prepares directories or containers.
 
-    The program behind ``env`` counts, and for ``sh -c`` all programs of the script.
+    A leading ``env`` is skipped. For ``sh -c``, every command of the script is examined.
     """
     words = _without_env(command.split())
     programs = words[:1]
@@ -116,7 +123,7 @@ def _without_env(words: list[str]) -> list[str]:
 
 
 def of_container(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
-    """The limits in an engine's description of a container."""
+    """Return the CPU, memory and OOM limits of an inspected container as systemd directives."""
     host = container.get("HostConfig", {})
     limits = {
         "AllowedCPUs": host.get("CpusetCpus"),
@@ -128,7 +135,11 @@ def of_container(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
 
 
 def of_process(environment: t.Mapping[str, str], outputs: t.Sequence[str], processors: int) -> dict[str, list[str]]:
-    """What a process shows: variables that any program in Go reads, and the files with its log."""
+    """Return the Go runtime variables and the log files of a process as systemd directives.
+
+    :param outputs: the paths that standard output and standard error are connected to.
+    :param processors: the number of CPUs. ``GOMAXPROCS`` is omitted if it has this value, which is its default.
+    """
     variables = [
         f"{name}={value}"
         for name, value in sorted(environment.items())
@@ -146,7 +157,10 @@ def of_process(environment: t.Mapping[str, str], outputs: t.Sequence[str], proce
 
 
 def without(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]:
-    """What there is before, and not afterwards."""
+    """Return the values of each directive that ``before`` has and ``after`` lacks.
+
+    A single-valued directive that ``after`` sets to another value is included only if the new value is a lower limit.
+    """
     lost = {}
     for name, values in before.items():
         kept = [word.strip("-+!@:\"'") for value in after.get(name, ()) for word in value.split()]
@@ -159,6 +173,6 @@ def without(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]
 
 
 def _is_lower(limit: str, before: str) -> bool:
-    """Whether a limit, which may be a pair of a soft and a hard one, is lower than before."""
+    """Return whether ``limit`` is a lower number than ``before``. For ``SOFT:HARD``, compare the hard limits."""
     now, then = (text.rpartition(":")[2] for text in (limit, before))
     return now.isdigit() and (then == "infinity" or (then.isdigit() and int(now) < int(then)))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read a systemd unit or a Procfile entry, and compare it with the process it started. Pure."""
+"""Parse a systemd unit or a Procfile entry, and compare it with the process that it started, without I/O."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from .envfile import parse
 from .environment import NO_SETTINGS
 from .surroundings import directives
 
-# The definition shows in no environment: its digest stands there for it.
+# A process does not show which unit started it, so this variable in its environment holds a digest of the unit.
 DIGEST = "QUORUM_CONFIG_DIGEST"
 
 _OURS = ("ETCD_", "QUORUM_")
-# What units got later. A server that runs without it is left alone: whether it has proxies shows in its environment,
-# without a capability that it needs it would have failed, and how it stops or starts again is no matter of its
-# process.
+# Lines that later versions of the collection added to units. A server that was started without them needs no restart:
+# proxy variables are detected in its environment, it would have failed if it lacked a capability that it needs, and how
+# it is stopped or restarted does not affect the running process.
 _ADDED_LATER = re.compile(
     r"(?m)^UnsetEnvironment=HTTP_PROXY .*\n|^  --env=HTTP_PROXY= .*\n|\bunset HTTP_PROXY [^;]*; "
     r"|^ExecStop=-\+/bin/sh .*/away --wait=.*\nTimeoutStopSec=.*\n"
@@ -38,18 +38,22 @@ _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
 
 
 def digest(unit: str) -> str:
-    """A digest of the unit without comments and without lines that do not require a restart."""
+    """Return a short SHA-256 digest of a unit, ignoring comments and lines that do not require a restart."""
     return hashlib.sha256(_significant(unit).encode()).hexdigest()[:16]
 
 
 def unit_drift(
     desired: str, written: str | None, service: ObservedService, process: ObservedProcess, *, interrupted: bool
 ) -> tuple[Change, ...]:
-    """The change to show if the process was started by a unit other than the desired one, despite the same digest.
+    """Return a change if the process was not started by the desired unit although the digests match, else ``()``.
 
-    Either the unit was edited by hand and the server restarted, or an update that corrected the unit was
-    ``interrupted`` before the restart. Start times are only accurate to a second. Or the unit passed on the machine's
-    proxy variables.
+    There are three cases:
+
+    * The unit was edited by hand, and the server was then restarted.
+    * An update has corrected the unit, but was ``interrupted`` before the restart.
+    * The unit has passed the machine's proxy variables to the process.
+
+    ``written`` is the unit on the host. Start times are only accurate to a second.
     """
     if process.proxy:
         return (Change("proxy", process.proxy, None),)
@@ -61,9 +65,10 @@ def unit_drift(
 
 
 def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
-    """The directives that differ between a host's unit and the desired one.
+    """Return a change for each directive that differs between the unit on the host and the desired unit.
 
-    Commands and variables are only named: users may have put secrets into them.
+    The values of commands and variables are omitted, because users may have put secrets into them. The result is never
+    empty: if all directives are equal, it reports a different order.
     """
     if not written:
         return (Change("unit", None, "written"),)
@@ -79,7 +84,10 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
 
 
 def _directives(unit: str) -> dict[str, str]:
-    """The values of each directive. An entry of a Procfile, and lines that continue others, belong to the command."""
+    """Return the values of each directive, joined by spaces.
+
+    A Procfile entry and continuation lines count as ``ExecStart``. Comments are collected under ``comment``.
+    """
     values: dict[str, list[str]] = {}
     for line in unit.splitlines():
         directive = _DIRECTIVE.match(line)
@@ -91,8 +99,10 @@ def _directives(unit: str) -> dict[str, str]:
 
 
 def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[str, ...]:
-    """What a drop-in overrides: the names of etcd's variables that it sets, and the directives that replace the
-    command, unset variables of etcd's, or load them from files (``read`` returns a file's text).
+    """Return the names of the variables and directives with which a drop-in changes how etcd starts.
+
+    These are the ``ETCD_*`` and ``QUORUM_*`` variables that the drop-in sets, and the directives that replace the
+    command, unset such variables, or load them from a file. ``read`` returns the content of a file.
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
@@ -110,7 +120,7 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
 
 
 def words_of(value: str) -> list[str]:
-    """The words of a directive's value, also if a quote is not closed."""
+    """Split the value of a directive into words as a shell does, or at whitespace if a quote is not closed."""
     try:
         return shlex.split(value)
     except ValueError:
@@ -118,7 +128,7 @@ def words_of(value: str) -> list[str]:
 
 
 def on_host(unit: str, path: str) -> str:
-    """The path on the host of a file that the unit's server knows as ``path``, which may be in a container's volume."""
+    """Translate a path in the unit's container to the path on the host. Return a path outside all volumes unchanged."""
     for outside, inside in _VOLUME.findall(unit):
         if path == inside:
             return str(outside)
@@ -133,17 +143,18 @@ def is_stateless_unit(unit: str | None) -> bool:
 
 
 def in_container(unit: str) -> bool:
-    """Whether the unit runs etcd in a container: then the engine reads the environment file, not systemd."""
+    """Return whether the unit runs etcd in a container. If so, the engine reads the environment file, not systemd."""
     return "--env-file" in unit
 
 
 def conflicting_drop_ins(
     drop_ins: t.Mapping[str, t.Sequence[str]], desired: str, environment: t.Mapping[str, str]
 ) -> list[str]:
-    """Drop-ins that keep a unit from starting the desired server, such as ``FILE has ExecStart``.
+    """Describe each drop-in that keeps the unit from starting the desired server, such as ``FILE has ExecStart``.
 
-    Variables in ``environment`` do not conflict, as the unit reads them later. Nor do any for a container, which only
-    gets those of the command.
+    ``drop_ins`` has the result of ``start_overrides`` for each file. Variables in ``environment`` do not conflict,
+    because the environment file takes precedence. No variable conflicts for a container, which receives only the
+    variables on its command line.
     """
     contained = in_container(desired)
     return [
@@ -155,5 +166,6 @@ def conflicting_drop_ins(
 
 
 def _significant(unit: str) -> str:
+    """Return the unit without comments and without the lines that do not require a restart."""
     lines = _ADDED_LATER.sub("", unit).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -2,16 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether a member may run, so that two data centers never serve at the same time. Pure.
+"""Decide whether a member may run, so that two data centers never serve at the same time. This module does no I/O.
 
-1. Before a member starts, and every ten seconds while it runs, it asks all current and former members of its cluster
+1. Before a member starts, and every ten seconds while it runs, it asks all current and previous members of its cluster
    for their cluster ID.
 2. The member stops, or does not start, if a verified answer comes from a later restore of its cluster that has quorum.
-3. While its own cluster is down, a voter also does not start if it finds another restore of its cluster that may
-   still be in use, or an unknown server at the address of a current member.
+3. While its own cluster is down, a voter also does not start if it finds another restore of its cluster that may still
+   be in use, or an unknown server at the address of a current member.
 
-Only rule 2 can take down a cluster that serves, and it needs a certificate from the CA for peers. Rule 3 covers the
-cases in which the two data centers no longer accept each other's certificates.
+Only rule 2 can take down a cluster that serves, and it needs a certificate from the peer CA. Rule 3 covers the cases in
+which the two data centers no longer accept each other's certificates.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing
 
 @dataclasses.dataclass(frozen=True)
 class Peer:
-    """A member that is asked. ``is_listed`` is false for a member that the cluster only had before a restore."""
+    """A member to query. ``is_listed`` is false if the member only belonged to the cluster before a restore."""
 
     name: str
     url: str
@@ -58,7 +58,7 @@ class Answer:
 
 @dataclasses.dataclass(frozen=True)
 class LocalMember:
-    """The member that asks.
+    """The member on this host, which queries its peers.
 
     :param former_ids: the IDs that its cluster had before it was restored.
     :param has_served: its cluster has had quorum with this data.
@@ -71,12 +71,16 @@ class LocalMember:
 
 
 def override_path(service: str) -> str:
-    """Return the file with which an operator lifts rule 3 on a host until the next reboot."""
+    """Return the path of the file that an operator creates to let a voter start despite rule 3, until a reboot."""
     return f"/run/{service}-fence.override"
 
 
 def is_suspicious(member: LocalMember, answer: Answer) -> bool:
-    """Return whether an answer may fence the member. Without such an answer, nobody has to be asked about quorum."""
+    """Return whether an answer could be a reason to fence the member.
+
+    That is the case if it comes from another restore of the member's cluster, or from an unknown server at the address
+    of a current member. If no answer is suspicious, the peers need not be asked whether they have quorum.
+    """
     if answer.cluster_id == member.cluster_id:
         return False
     if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id):
@@ -85,7 +89,7 @@ def is_suspicious(member: LocalMember, answer: Answer) -> bool:
 
 
 def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
-    """Return why the member must not run (rule 2), or an empty string."""
+    """Return why the member must stop, or an empty string: a later restore of its cluster has quorum (rule 2)."""
     for answer in answers:
         if answer.has_quorum and is_successor(member.cluster_id, answer.cluster_id):
             return _describe_takeover(answer)
@@ -93,7 +97,10 @@ def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
 
 
 def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
-    """Return why the member must not bring up its cluster (rule 3), or an empty string."""
+    """Return why a voter must not start while its cluster is down (rule 3), or an empty string if it may start.
+
+    The reason is another restore of the cluster that may be in use, or an unknown server at a current member's address.
+    """
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:
         return ""
@@ -105,7 +112,7 @@ def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str
                 return _describe_takeover(answer)
             if answer.has_served and is_successor(member.cluster_id, answer.cluster_id):
                 return f"{answer.peer} is in cluster {answer.cluster_id}, which has replaced this cluster"
-        elif member.has_served:  # during a restore, other members still run what they had before
+        elif member.has_served:  # during a restore, other members still run with their previous data
             return f"{_describe_stranger(answer)}, so the other data center may have taken over"
     return ""
 
@@ -123,10 +130,12 @@ def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterato
 
 
 def _describe_takeover(answer: Answer) -> str:
+    """Return a clause that says that the other data center serves now, naming the peer and its cluster ID."""
     return f"the other data center serves now: {answer.peer} is in cluster {answer.cluster_id}"
 
 
 def _describe_stranger(answer: Answer) -> str:
+    """Return a clause that says that the server at a peer's address is unidentified or in an unknown cluster."""
     if answer.rejection:
         return f"the server at the address of {answer.peer} cannot be identified ({answer.rejection})"
     return f"the server at the address of {answer.peer} is in the unknown cluster {answer.cluster_id}"

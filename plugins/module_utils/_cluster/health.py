@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The health of a whole cluster, and the choice of its next leader.
+"""Assess the health of a cluster, and choose its next leader.
 
-Pure: no I/O and no clock.
+This module does no I/O and does not read the clock.
 """
 
 from __future__ import annotations
@@ -22,9 +22,10 @@ from .quorum import MOST_BEHIND, quorum
 class MemberHealth:
     """A member and the state of its endpoint.
 
-    ``role``: ``leader``, ``follower``, ``learner``, ``unstarted`` (has never published itself), ``unreachable``, or
-    ``unknown`` (denies access). ``lag`` is how many raft entries it is behind the leader, ``None`` if unknown. It is
-    approximate, as servers are not read at the same time.
+    :param role: ``leader``, ``follower``, ``learner``, ``unstarted`` (has never started), ``unreachable``, or
+        ``unknown`` (denies access).
+    :param lag: how many raft entries the member is behind the leader, or ``None`` if that is unknown. The number is
+        approximate, because the servers are not queried at the same time.
     """
 
     name: str
@@ -53,16 +54,19 @@ class MemberHealth:
 
     @property
     def unchecked(self) -> bool:
-        """Whether it has a server that was not asked."""
+        """Whether the member has been started, but none of the checked endpoints belongs to it."""
         return not self.endpoint and self.role != "unstarted"
 
 
 @dataclasses.dataclass(frozen=True)
 class ClusterHealth:
-    """``has_quorum``: enough voters are healthy. ``healthy``: also no CORRUPT alarm, and no endpoint of another
-    cluster.
+    """The health of a cluster and its members.
 
-    ``complete``: also every member is healthy. ``downgrade`` is the target of a downgrade in progress, else empty.
+    :param rows: one entry for each member.
+    :param has_quorum: enough voters are healthy.
+    :param healthy: the cluster has quorum and no CORRUPT alarm, and no endpoint belongs to another cluster.
+    :param complete: the cluster is healthy, and so is every member.
+    :param downgrade: the target version of a downgrade in progress, or an empty string.
     """
 
     cluster_id: str
@@ -78,7 +82,10 @@ class ClusterHealth:
 
 
 class ServersView(t.NamedTuple):
-    """What a cluster's servers agree on. ``leader_index`` is the leader's raft index, ``None`` if it was not read."""
+    """The leader and the alarms that the servers of a cluster report.
+
+    ``leader_index`` is the leader's raft index, or ``None`` if the leader's status was not read.
+    """
 
     leader_id: str
     leader_index: int | None
@@ -86,7 +93,7 @@ class ServersView(t.NamedTuple):
 
 
 def view_of(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
-    """What the endpoints of one cluster agree on."""
+    """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all alarms."""
     statuses = [endpoint.status for endpoint in observed if endpoint.status is not None]
     leader_id = leader_of(statuses)
     return ServersView(
@@ -99,12 +106,14 @@ def view_of(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
 def health_of(
     observed: t.Sequence[ObservedEndpoint], members: t.Sequence[Member] | None, linearizable: bool = True
 ) -> ClusterHealth:
-    """Assess a cluster. ``members`` is its member list, ``None`` if unknown; ``linearizable`` as in
-    ``ObservedCluster``.
+    """Assess the health of a cluster from the responses of its endpoints.
 
-    The cluster is that of the first endpoint with a known ID. If the member list is unknown, for instance without
-    credentials, or some members were not checked, a single healthy endpoint proves a quorum: its health check is a
-    linearizable read.
+    The first endpoint with a status determines the cluster ID. If the member list is unknown, for example without
+    credentials, or if some voters were not checked, a single healthy endpoint proves that there is a quorum, because
+    its health check is a linearizable read.
+
+    :param members: the member list, or ``None`` if it is unknown.
+    :param linearizable: false if the member list is one server's own copy, which may be outdated.
     """
     cluster_id = next((endpoint.status.cluster_id for endpoint in observed if endpoint.status is not None), "")
     others = [
@@ -137,29 +146,32 @@ def health_of(
 
 
 def cluster_version(observed: t.Iterable[ObservedEndpoint]) -> Version | None:
-    """The highest cluster version that a member reports: one that lags may report an older one."""
+    """Return the highest cluster version that any endpoint reports, or ``None`` if no endpoint reports a version.
+
+    A member that lags may still report an older version.
+    """
     reported = [endpoint.versions.cluster for endpoint in observed if endpoint.versions is not None]
     return max(filter(None, map(Version.parse_or_none, reported)), default=None)
 
 
 def downgrade_in(observed: t.Iterable[ObservedEndpoint]) -> str:
-    """The minor version of a downgrade in progress; empty if there is none."""
+    """Return the target version of a downgrade in progress, or an empty string if there is no downgrade."""
     targets = (endpoint.status.downgrade for endpoint in observed if endpoint.status is not None)
     return next(filter(None, targets), "")
 
 
 def successor(now: ClusterHealth, *, to: str = "", away_from: str = "") -> MemberHealth | None:
-    """The member to transfer leadership to; ``None`` if no transfer is necessary.
+    """Return the member to transfer leadership to, or ``None`` if no transfer is necessary.
 
-    :param to: name or ID of the desired leader; by default the healthy voter that lags least.
-    :param away_from: name or ID of a member that must not lead.
-    :raises InvalidInput: there is no such member, or it is a learner.
-    :raises Refused: at present no leader is known, or no suitable member is healthy.
+    :param to: the name or ID of the desired leader. The default is the healthy voter with the least lag.
+    :param away_from: the name or ID of a member that must not be the leader.
+    :raises InvalidInput: the named member does not exist, or the desired leader is a learner.
+    :raises Refused: no leader is known, or no suitable member is healthy.
     """
     if now.leader is None:
         text = " ".join(("The cluster has no known leader.", *now.problems))
         raise Refused(text, remedy="Use client URLs of its voters as endpoints, and start those that are down.")
-    if not to and not away_from:  # as templates give them
+    if not to and not away_from:  # a template may yield empty strings for both
         return None
     target = _find(now, to) if to else None
     avoided = _find(now, away_from) if away_from else None
@@ -180,7 +192,10 @@ def successor(now: ClusterHealth, *, to: str = "", away_from: str = "") -> Membe
 
 
 def obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
-    """Why the votes cannot go to the members with these IDs now, as clauses."""
+    """Return the reasons why a switchover to the members with the IDs ``coming`` cannot start now, as clauses.
+
+    The reasons are any alarm in the cluster, and each of these members that is unlisted, unhealthy or too far behind.
+    """
     rows = {row.id: row for row in now.rows}
     found = [
         f"{rows[alarm.member_id].label if alarm.member_id in rows else alarm.member_id} has the alarm {alarm.kind}"
@@ -192,12 +207,17 @@ def obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
             found.append(f"{identifier} is no member")
         elif not row.healthy:
             found.append(f"{row.label} is not healthy ({row.problem.rstrip('.') or row.role})")
-        elif (row.lag or 0) > MOST_BEHIND:  # unknown with users; a health check waits until it has caught up
+        # With authentication, the lag is unknown. But a health check waits until the member has caught up.
+        elif (row.lag or 0) > MOST_BEHIND:
             found.append(f"{row.label} is {row.lag:,} entries behind")
     return found
 
 
 def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
+    """Return the member with the name or ID ``wanted``.
+
+    :raises InvalidInput: no member matches, or several members do.
+    """
     matching_rows = [row for row in now.rows if row.name == wanted] or [
         row for row in now.rows if row.id == wanted.lower().lstrip("0")
     ]
@@ -211,6 +231,10 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
 
 
 def _endpoint_of(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
+    """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match.
+
+    Endpoints are matched by member ID, or by client URL if they have returned no status.
+    """
     urls = {url.rstrip("/") for url in member.client_urls}
     own = [endpoint for endpoint in observed if endpoint.status is not None and endpoint.status.member_id == member.id]
     own = own or [endpoint for endpoint in observed if endpoint.status is None and endpoint.endpoint in urls]
@@ -218,7 +242,7 @@ def _endpoint_of(member: Member, observed: t.Sequence[ObservedEndpoint]) -> Obse
 
 
 def row_of(member: Member, endpoint: ObservedEndpoint | None, view: ServersView) -> MemberHealth:
-    """The state of a member as its endpoint shows it."""
+    """Build the health entry of a member from its endpoint's responses. ``endpoint`` is ``None`` if not checked."""
     status = endpoint.status if endpoint is not None else None
     lag = None
     if status is not None and view.leader_index is not None:
@@ -237,6 +261,7 @@ def row_of(member: Member, endpoint: ObservedEndpoint | None, view: ServersView)
 
 
 def _role(member: Member, endpoint: ObservedEndpoint | None, leader_id: str) -> str:
+    """Return the member's role: leader, follower, learner, unstarted, unreachable, or unknown if access is denied."""
     if endpoint is not None and endpoint.status is not None:
         if endpoint.status.is_learner:
             return "learner"
@@ -249,7 +274,10 @@ def _role(member: Member, endpoint: ObservedEndpoint | None, leader_id: str) -> 
 def _problems(
     now: ClusterHealth, observed: t.Sequence[ObservedEndpoint], *, listed: bool, linearizable: bool
 ) -> t.Iterator[str]:
-    """All problems, the most serious first. ``listed``: the member list is known."""
+    """Yield a sentence for each problem of the cluster, with the most serious problem first.
+
+    ``listed`` is whether the member list is known.
+    """
     for endpoint in observed:
         if endpoint.status is not None and endpoint.status.cluster_id != now.cluster_id:
             yield f"{endpoint.endpoint} belongs to cluster {endpoint.status.cluster_id}, not to {now.cluster_id}."

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The cluster-wide lock: a key with a lease in the cluster itself.
+"""Implement the cluster lock, which is a key with a lease in the cluster itself.
 
-Without it, two concurrent runs could each find that the cluster can spare one member, and stop two. The lock of a
-killed run expires after ``TTL`` seconds. Its lease may take longer, as etcd raises a lease's time to one and a half
-election timeouts, which can be 75 s.
+Without the lock, two concurrent runs could each find that the cluster keeps its quorum without one member, and stop two
+members. The lock of a killed run expires after ``TTL`` seconds. Its lease may last longer, because etcd raises the TTL
+of a lease to one and a half election timeouts, which can be 75 s.
 """
 
 from __future__ import annotations
@@ -26,13 +26,16 @@ WHEN_HELD = f"Run again later. The lock of a killed run expires after {TTL} s." 
 
 
 class Lock:
-    """``holder`` is a short text that other runs show while they wait. ``monotonic`` returns seconds."""
+    """The cluster lock. As a context manager, it releases the lock on exit, but does not acquire it.
+
+    ``holder`` is a short description that other runs show while they wait. ``monotonic`` returns seconds.
+    """
 
     def __init__(self, holder: str, monotonic: t.Callable[[], float]) -> None:
         self._value = holder.encode()
         self._monotonic = monotonic
         self._clients: t.Sequence[Client] = ()
-        self._leases: list[int] = []  # the newest, and possibly the one before it, which the key may still have
+        self._leases: list[int] = []  # the newest lease, and possibly the previous lease, which the key may still have
         self._granted = 0.0
         self._revision = 0
         self._tried = 0.0
@@ -45,13 +48,13 @@ class Lock:
         return self._revision > 0 and self._monotonic() - self._kept < TTL - CALL
 
     def __enter__(self) -> None:
-        """It ends with the block, if it was taken there."""
+        """Do nothing. Call ``take`` inside the block to acquire the lock."""
 
     def __exit__(self, *_error: object) -> None:
         self.release()
 
     def take(self, clients: t.Sequence[Client]) -> str:
-        """Acquire the lock if it is free. Returns the other holder, or an empty string on success.
+        """Try to acquire the lock, without waiting. Return an empty string on success, otherwise the current holder.
 
         :raises Unauthenticated, PermissionDenied: the user may not write the key.
         :raises ClientError: no server could be reached.
@@ -60,19 +63,25 @@ class Lock:
         return "" if self.held else self._claim()
 
     def renew(self) -> None:
-        """Renew the lock if that is due. Errors are ignored, as the next call tries again; check ``held``."""
+        """Renew the lock if this run has acquired it and a renewal is due.
+
+        Errors are ignored, because the next call tries again. Check ``held`` to see whether the lock is still valid.
+        """
         if self._revision and self._monotonic() - self._tried >= RENEW:
             with contextlib.suppress(ClientError):
                 self._claim()
 
     def release(self) -> None:
-        """Release the lock. If that fails, it expires after ``TTL`` seconds."""
+        """Release the lock by revoking its leases. If that fails, the lock expires after ``TTL`` seconds."""
         for lease in self._leases:
             self._revoke(lease)
         self._leases, self._revision = [], 0
 
     def _claim(self) -> str:
-        """Write the key with a new lease if it is free or ours. Returns the other holder, else an empty string."""
+        """Write the lock key with a fresh lease if the lock is free, has expired, or belongs to this run.
+
+        Return an empty string on success, otherwise the current holder.
+        """
         self._tried = self._monotonic()
         if not self._leases or self._tried - self._granted >= RENEW:
             lease = on_any(self._clients, lambda client: client.lease_grant(TTL, timeout=CALL))
@@ -94,15 +103,20 @@ class Lock:
         return "an unknown run"
 
     def _has_expired(self, revision: int) -> bool:
-        """Whether another run has not renewed its lock for so long that it does not rely on it any more."""
+        """Return whether another run's lock has stayed at ``revision`` for ``TTL`` seconds since this run first saw it.
+
+        After that time without a renewal, the other run no longer relies on the lock.
+        """
         now = self._monotonic()
         if revision != self._seen[0]:
             self._seen = revision, now
         return now - self._seen[1] >= TTL
 
     def _write(self, client: Client) -> int | None:
+        """Write the lock key unless it has changed. Return the new revision, or ``None`` if the key has changed."""
         return client.write_if([Write(KEY, self._value, self._revision, self._leases[-1])], timeout=CALL)
 
     def _revoke(self, lease: int) -> None:
+        """Revoke a lease, ignoring errors."""
         with contextlib.suppress(ClientError):
             on_any(self._clients, lambda client: client.lease_revoke(lease, timeout=CALL))

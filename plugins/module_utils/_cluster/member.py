@@ -4,8 +4,8 @@
 
 """Reconcile one member: observe the cluster, decide, request one change from etcd, and observe again.
 
-The result is derived from the linearizable member list and not from answers, so that a change is recognized even if its
-answer was lost or another run made it.
+The result is derived from the linearizable member list, not from etcd's responses. A change is therefore recognized
+even if its response was lost or another run made it.
 """
 
 from __future__ import annotations
@@ -38,16 +38,19 @@ from .member_step import DesiredMember, MemberChange, decide, explain, find, too
 CHECK_TIMEOUT = 1.5  # seconds, for one request of a check
 CALL = 5.0  # seconds, for one change; after a timeout, another server is tried
 FIRST_PAUSE, LAST_PAUSE = 0.1, 0.5
-MOST_CHANGES = 2  # a leader hands over before it is removed
+MOST_CHANGES = 2  # removing the leader takes a leadership transfer and the removal
 REQUESTS = {"promote": Client.member_promote, "remove": Client.member_remove, "lead": Client.move_leader}
 
 
 @dataclasses.dataclass(frozen=True)
 class MemberResult:
-    """``before`` and ``after`` are whole member lists; ``member`` is the reconciled one, ``None`` if it does not exist.
+    """The outcome of reconciling a member.
 
-    ``changed``: this call changed the member, or in check mode would. ``waited`` is the time since the first obstacle,
-    in seconds. ``warnings`` are sentences.
+    :param before: the whole member list before the change.
+    :param after: the whole member list after the change.
+    :param member: the reconciled member, or ``None`` if it does not exist.
+    :param changed: whether this call has changed the member, or would change it in check mode.
+    :param waited: the seconds since the first obstacle.
     """
 
     before: tuple[Member, ...]
@@ -67,12 +70,14 @@ def reconcile(
     dry: bool = False,
     lock: Lock | None = None,
 ) -> MemberResult:
-    """Reconcile a member within ``timeout`` seconds, plus the time for the last check and request.
+    """Add, promote, update or remove a member until it has the desired state, retrying temporary obstacles.
 
-    :param call_timeout: timeout of one change, in seconds.
-    :param lock: held during changes, since the cluster may not be able to spare a server that another run restarts.
+    The call takes at most ``timeout`` seconds, plus the time for the last check and request.
+
+    :param call_timeout: the timeout of one change, in seconds.
+    :param lock: is held during changes, because another run may be restarting a server that the quorum needs.
     :param dry: predict the result without changes or waiting, as if every wait succeeded.
-    :raises Refused: the change is not safe, or timed out. Changes made before are kept.
+    :raises Refused: the change is not safe, or has timed out. Earlier changes are kept.
     :raises ClientError: etcd rejected a change for a permanent reason, such as a missing permission.
     """
     reconciler = _Reconciler(cluster, desired, dry=dry, lock=lock)
@@ -97,7 +102,7 @@ def reconcile(
 
 
 class _Reconciler:
-    """The state between attempts: the first member list, whether a change was requested, and failures in a row."""
+    """The state between attempts: the first member list, whether a change was requested, and the failure count."""
 
     def __init__(self, cluster: ClusterClient, desired: DesiredMember, *, dry: bool, lock: Lock | None) -> None:
         self._cluster = cluster
@@ -109,7 +114,11 @@ class _Reconciler:
         self._failures = 0
 
     def attempt(self, call_timeout: float) -> MemberResult | QuorumError | None:
-        """Observe, and request at most one change. Returns the result, an obstacle, or ``None`` if etcd accepted it."""
+        """Observe the cluster, and request at most one change.
+
+        Return a ``MemberResult`` if the member is reconciled, an error that describes a temporary obstacle, or ``None``
+        if etcd has accepted a change and another attempt must follow.
+        """
         try:
             now, members = self._observe()
         except _Unlisted as error:
@@ -127,7 +136,7 @@ class _Reconciler:
             return Refused(step.reason, remedy=step.remedy)
         if self._lock is not None and not self._lock.held:
             obstacle = self._acquire_lock(self._lock, now)
-            # checked again, as the cluster may have changed before
+            # Observe again, because the cluster may have changed before the lock was acquired.
             return obstacle if obstacle is not None else self.attempt(call_timeout)
         try:
             client = self._cluster.client(self._server_for(now, step).endpoint)
@@ -148,7 +157,12 @@ class _Reconciler:
         return None
 
     def _acquire_lock(self, lock: Lock, now: ClusterHealth) -> QuorumError | None:
-        """Acquire the cluster-wide lock; what is in the way. Without permission to write it, there is none."""
+        """Try to acquire the cluster lock.
+
+        Return ``None`` to proceed, or an error that says why the change must wait.
+
+        If the user may not write the lock key, or the database is full, proceed without a lock.
+        """
         try:
             holder = lock.take([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])
         except (PermissionDenied, Unauthenticated, NoSpace):
@@ -161,10 +175,11 @@ class _Reconciler:
         return Refused(f"Another run is updating the cluster: {holder}.", remedy=WHEN_HELD)
 
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
-        """The cluster's health and its linearizable member list.
+        """Return the cluster's health and its linearizable member list.
 
         :raises _Unlisted: no member can return the list at present.
-        :raises ClientError: the user may not read it.
+        :raises Refused: the endpoints belong to different clusters.
+        :raises ClientError: the user may not read the list.
         """
         observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT)
         members = observed_cluster.members
@@ -183,7 +198,10 @@ class _Reconciler:
         return health_of(observed_cluster.observed, members), members
 
     def _read_members(self, observed_cluster: ObservedCluster) -> tuple[Member, ...]:
-        """Request the member list again, to report why there was none."""
+        """Request the member list again from the healthy endpoints, and return the first list.
+
+        :raises _Unlisted: no endpoint has returned the list. The message says why.
+        """
         problem: ClientError | None = None
         for endpoint in observed_cluster.observed:
             if endpoint.healthy:
@@ -200,7 +218,7 @@ class _Reconciler:
         raise _Unlisted(problem.message, remedy=problem.remedy, **problem.details) from problem
 
     def _is_confirmed(self, now: ClusterHealth) -> bool:
-        """Whether the learner's server is healthy, and really is this member."""
+        """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
         row = find(self._desired, now.rows)
         if row is None or not row.is_learner or not row.healthy or not row.endpoint:
             return False
@@ -213,7 +231,10 @@ class _Reconciler:
             return False
 
     def _server_for(self, now: ClusterHealth, step: MemberChange) -> MemberHealth:
-        """The server for the request: the leader, or after each failure another healthy voter."""
+        """Choose the member to send a change to: the leader first, and the next healthy voter after each failure.
+
+        The affected member is avoided if possible. A leadership transfer always goes to the current leader.
+        """
         if step.server_id:
             return next(row for row in now.rows if row.id == step.server_id)
         voters = _healthy_voters(now)
@@ -223,7 +244,10 @@ class _Reconciler:
         return voters[self._failures % len(voters)]
 
     def _obstacle(self, error: ClientError, now: ClusterHealth) -> QuorumError:
-        """The error to report if it persists. Raises it at once if it is permanent."""
+        """Return the error to report if a temporary failure persists until the timeout.
+
+        :raises ClientError: the failure is permanent, so ``error`` is raised again.
+        """
         explanation = explain(str(error.details.get("reason", "")), self._desired, now)
         if explanation is not None:
             return Refused(explanation[0], remedy=explanation[1], **error.details)
@@ -232,6 +256,7 @@ class _Reconciler:
         raise error
 
     def _result(self, now: ClusterHealth, before: tuple[Member, ...], after: tuple[Member, ...]) -> MemberResult:
+        """Build the result, which is ``changed`` only if this call has requested a change and the member differs."""
         member = find(self._desired, after)
         return MemberResult(
             before=before,
@@ -247,7 +272,10 @@ class _Unlisted(Refused):
 
 
 def _healthy_voters(now: ClusterHealth) -> list[MemberHealth]:
-    """:raises Unavailable: there is none."""
+    """Return the healthy voters that have an endpoint.
+
+    :raises Unavailable: no voter is healthy.
+    """
     voters = [row for row in now.rows if row.healthy and not row.is_learner and row.endpoint]
     if not voters:
         raise Unavailable(" ".join(("No voter is healthy.", *now.problems)), remedy="Repair this, then run again.")
@@ -255,13 +283,14 @@ def _healthy_voters(now: ClusterHealth) -> list[MemberHealth]:
 
 
 def _identity(member: Member | None) -> t.Any:
+    """Return a member's ID, peer URLs and learner flag for comparison, or ``None`` if there is no member."""
     return None if member is None else (member.id, frozenset(member.peer_urls), member.is_learner)
 
 
 def _predict(
     desired: DesiredMember, now: ClusterHealth, members: tuple[Member, ...], step: MemberChange
 ) -> MemberResult:
-    """The expected result in check mode.
+    """Return the result that the change would have, for check mode.
 
     :raises Refused: there is an obstacle that waiting may not remove.
     """
@@ -283,6 +312,7 @@ def _predict(
 
 
 def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None) -> t.Iterator[str]:
+    """Yield warnings for a learner that the cluster's versions cannot promote safely, or an unstarted voter."""
     if member is None:
         return
     old = too_old_to_promote(now.rows)
@@ -293,6 +323,7 @@ def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None)
 
 
 def _timed_out(desired: DesiredMember, problem: QuorumError | None, timeout: float) -> Refused:
+    """Build the error for a member that has not reached its state in time, including the last ``problem``."""
     what = {
         "learner": "could not be added as a learner",
         "voter": "could not become a voter",

@@ -4,7 +4,8 @@
 
 """Decide the next change towards a member's desired state.
 
-Pure: no I/O and no clock. A temporary obstacle yields the change ``wait``, a permanent one raises ``Refused``.
+A temporary obstacle yields the change ``wait``, and a permanent obstacle raises ``Refused``. This module does no I/O
+and does not read the clock.
 """
 
 from __future__ import annotations
@@ -27,8 +28,8 @@ PROMOTES = Version(3, 5, 20)
 class DesiredMember:
     """The desired state of one member: ``learner``, ``voter`` or ``absent``.
 
-    The member is found by its ``id`` if that is set, and then gets these ``peer_urls``; else by exactly its peer URLs.
-    ``unless_healthy``: do not remove it while its server is healthy.
+    If ``id`` is set, it identifies the member, and ``peer_urls`` are its new peer URLs. Otherwise the member is
+    identified by its exact peer URLs. With ``unless_healthy``, the member is not removed while its server is healthy.
     """
 
     state: str
@@ -44,11 +45,13 @@ class DesiredMember:
 
 @dataclasses.dataclass(frozen=True)
 class MemberChange:
-    """``kind``: ``done``, ``wait``, ``add``, ``promote``, ``update``, ``lead`` or ``remove``.
+    """The next action for a member.
 
-    ``member_id`` is the affected member; for ``lead`` the new leader, and ``server_id`` the present one,
-    which must get the request. ``reason`` and ``remedy`` of a ``wait`` are sentences, and ``then`` is the change that
-    certainly follows it.
+    :param kind: ``done``, ``wait``, ``add``, ``promote``, ``update``, ``lead`` (transfer leadership) or ``remove``.
+    :param member_id: the affected member. For ``lead``, the new leader.
+    :param server_id: for ``lead``, the current leader, which must receive the request.
+    :param reason: for ``wait``, a sentence that explains the obstacle. ``remedy`` says how to remove it.
+    :param then: for ``wait``, the kind of change that is certain to follow, if any.
     """
 
     kind: str
@@ -63,13 +66,13 @@ DONE = MemberChange("done")
 
 
 def desired_of(params: t.Mapping[str, t.Any]) -> DesiredMember:
-    """The desired state by the options of the module ``member``.
+    """Build the desired state from the options of the ``member`` module.
 
     :raises InvalidInput: the ID or a URL is not valid, or both are missing.
     """
     urls = tuple(
         dict.fromkeys(url.strip().rstrip("/") for url in params["peer_urls"] or () if url)
-    )  # templates give empty ones
+    )  # templates may yield empty strings
     if not params["id"] and not urls:
         raise InvalidInput("The member is not specified.", remedy="Set peer_urls or id.")
     for url in urls:
@@ -82,9 +85,9 @@ Entry = t.TypeVar("Entry", Member, MemberHealth)
 
 
 def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
-    """The specified member, or ``None``.
+    """Return the member with the desired ID or, if no ID is set, the desired peer URLs. Return ``None`` if absent.
 
-    :raises Refused: a member has some of the peer URLs, but not exactly these.
+    :raises Refused: a member has some of the peer URLs, but not exactly the same set.
     """
     if desired.id:
         return next((row for row in rows if row.id == desired.id), None)
@@ -102,10 +105,10 @@ def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
 
 
 def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
-    """The next change.
+    """Return the next change that brings the member closer to its desired state, or ``done`` or ``wait``.
 
-    :param now: the cluster, from its linearizable member list.
-    :param confirmed: the member's server has just answered as this member, and is healthy.
+    :param now: the cluster's health, based on its linearizable member list.
+    :param confirmed: the member's server is healthy, and has just reported the member's ID.
     :raises Refused: the desired state cannot be reached, and waiting would not help.
     """
     member = find(desired, now.rows)
@@ -122,7 +125,8 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
         return _update(desired, now, member)
     if desired.state == "voter":
         return _promote(now, member, confirmed=confirmed)
-    if member.is_learner or desired.peer_urls:  # it exists, as desired: a run that is repeated finds it promoted
+    # A repeated run may find the learner already promoted, which is not an error.
+    if member.is_learner or desired.peer_urls:
         return DONE
     raise Refused(
         f"{member.label} is a voter, and etcd cannot demote voters.",
@@ -131,12 +135,16 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
 
 
 def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ...]:
-    """The members whose version is too old to promote learners safely, without those of unknown version."""
+    """Return the members whose version is known and too old to promote learners safely."""
     versions = ((row, Version.parse_or_none(row.version)) for row in rows)
     return tuple(row for row, version in versions if version is not None and version < PROMOTES)
 
 
 def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
+    """Return ``add`` for a missing member, or ``wait`` if too few voters are healthy for another voter.
+
+    :raises Refused: the member was specified by ID, or is to be added as a voter although it could join as a learner.
+    """
     adds_voters = bool(too_old_to_promote(now.rows))
     if desired.id:
         first = "" if adds_voters else ", and state to learner"
@@ -164,6 +172,10 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
 
 
 def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> MemberChange:
+    """Return ``promote`` for a ``confirmed`` learner, ``wait`` for any other learner, and ``done`` for a voter.
+
+    :raises Refused: a member's version is too old to promote learners safely.
+    """
     if not row.is_learner:
         return DONE
     old = too_old_to_promote(now.rows)
@@ -193,6 +205,10 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
 
 
 def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
+    """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member.
+
+    :raises Refused: another member has one of the URLs, or a bug in etcd would promote the learner.
+    """
     for row in now.rows:
         shared = set(desired.peer_urls) & set(row.peer_urls)
         if row.id != member.id and shared:
@@ -224,6 +240,12 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
 
 
 def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
+    """Return ``remove``, or ``wait`` if the remaining voters would have no quorum.
+
+    For a healthy leader, return ``lead`` to transfer the leadership first.
+
+    :raises Refused: the member is the only voter.
+    """
     if member.is_learner:
         return MemberChange("remove", member.id)
     others = [row for row in now.rows if not row.is_learner and row.id != member.id]
@@ -254,7 +276,7 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
 
 
 def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[str, str] | None:
-    """Explain a rejection by etcd that may pass, with the remedy if it does not; ``None`` for a permanent one.
+    """Return an explanation and a remedy for a temporary rejection by etcd, or ``None`` for a permanent rejection.
 
     :param reason: etcd's own message.
     """
@@ -291,6 +313,7 @@ _STALE = (
 
 
 def _update_promotes(row: MemberHealth) -> bool:
+    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change."""
     version = Version.parse_or_none(row.version)
     if version is None:
         return False
@@ -298,16 +321,17 @@ def _update_promotes(row: MemberHealth) -> bool:
 
 
 def versions_text(rows: t.Sequence[MemberHealth]) -> str:
-    """Members and their versions, for messages."""
+    """List the members whose version is known, such as ``n1 with 3.5.9, n2 with 3.5.9``."""
     return ", ".join(f"{row.label} with {row.version}" for row in rows if row.version)
 
 
 def _listed(now: ClusterHealth) -> str:
+    """Return a sentence that lists the names and IDs of the cluster's members."""
     return f"Its members are: {', '.join(f'{row.label} ({row.id})' for row in now.rows)}."
 
 
 def _heal(now: ClusterHealth, but: MemberHealth | None = None) -> str:
-    """A remedy that lists the unhealthy voters; empty if there are none."""
+    """Return a remedy that lists the unhealthy voters except ``but``, or an empty string if there are none."""
     down = [row for row in now.rows if not row.healthy and not row.is_learner and (but is None or row.id != but.id)]
     if not down:
         return ""

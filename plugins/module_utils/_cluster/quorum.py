@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Quorum arithmetic, the IDs that etcd computes, and the gate: can the cluster spare a member now?
+"""Compute quorums and etcd's IDs, and decide whether a cluster keeps its quorum without a member.
 
-Pure: no I/O and no clock.
+This module does no I/O and does not read the clock.
 """
 
 from __future__ import annotations
@@ -16,12 +16,15 @@ import typing as t
 from .._core.model import Member, ObservedHost
 
 MOST_BEHIND = 1000
-"""How many entries learners may be behind that are to vote. etcd itself promotes those that have nine tenths."""
+"""The most raft entries that a learner may lag before promotion. etcd itself only requires 90 % of the log."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Verdict:
-    """``reason`` is a clause for messages. ``downtime``: writes will stop until the member is back."""
+    """The decision of the quorum gate.
+
+    ``reason`` is a clause for messages. ``downtime`` means that writes will stop until the member is back.
+    """
 
     passes: bool
     reason: str
@@ -29,8 +32,10 @@ class Verdict:
 
 
 def listed_members(observed: t.Iterable[ObservedHost], *, with_quorum: bool = False) -> tuple[Member, ...]:
-    """All members that any server lists. Lists of servers without quorum may be outdated, and only add members.
-    ``with_quorum`` leaves these lists out.
+    """Return the union of the member lists that the hosts' servers report.
+
+    The list of a server without quorum may be outdated, so it only contributes members that no other list has. With
+    ``with_quorum``, such lists are ignored.
     """
     endpoints = [host.local for host in observed if host.local is not None]
     lists = [() if with_quorum else endpoint.last_known or () for endpoint in endpoints]
@@ -39,17 +44,17 @@ def listed_members(observed: t.Iterable[ObservedHost], *, with_quorum: bool = Fa
 
 
 def quorum(voters: int) -> int:
-    """How many of ``voters`` must be healthy for the cluster to accept writes."""
+    """Return how many of ``voters`` must be healthy for the cluster to accept writes."""
     return voters // 2 + 1
 
 
 def member_id(peer_urls: t.Iterable[str], token: str) -> str:
-    """The ID that a member of a new cluster gets: SHA-1 over its sorted peer URLs and the cluster's token."""
+    """Compute the ID of a member of a new cluster as etcd does, from its sorted peer URLs and the cluster token."""
     return _first_8_bytes("".join(sorted(peer_urls)).encode() + token.encode())
 
 
 def cluster_id(member_ids: t.Iterable[str]) -> str:
-    """The ID of a new cluster of these members: SHA-1 over their sorted IDs, big-endian.
+    """Compute the ID of a new cluster as etcd does: a SHA-1 hash of the sorted, big-endian member IDs.
 
     :raises ValueError: an ID is not hexadecimal.
     """
@@ -67,17 +72,21 @@ def gate(
     reachable: t.AbstractSet[str] | None = None,
     everyone: bool = False,
 ) -> Verdict:
-    """Whether the cluster can spare this member now.
+    """Decide whether a member may be stopped now, which requires that the cluster keeps its quorum without it.
+
+    Learners and unlisted members pass. The only voter of a cluster passes with ``downtime``.
 
     :param members: the linearizable member list.
-    :param healthy: IDs of the healthy members; this member's own ID does not matter.
-    :param self_healthy: whether this member is healthy. An unhealthy one may be restarted if no other voter is healthy
-        either. If one is, the cluster has a quorum, to which this member may belong although it answers no clients.
-    :param reachable: IDs of the members that accept connections at a peer URL, if known. At least one of the others
-        must: two that only reach the member to be restarted are healthy now, but lose their quorum without it.
-    :param allow_downtime: pass with ``downtime`` if the cluster cannot spare the member.
-    :param everyone: all other voters must be healthy, since this member may be away for long. Learners may stand by in
-        another data center, where only their own machines can ask them.
+    :param healthy: the IDs of the healthy members. This member's own ID is ignored.
+    :param self_healthy: whether this member is healthy. An unhealthy member passes if no other voter is healthy either.
+        If another voter is healthy, the cluster has a quorum, which may depend on this member even though it does not
+        answer clients.
+    :param reachable: the IDs of the members that accept connections at a peer URL, if known. At least one of the other
+        healthy voters must be among them: two voters that can only reach this member are healthy now, but lose their
+        quorum without it.
+    :param allow_downtime: pass with ``downtime`` even if the cluster loses its quorum without the member.
+    :param everyone: require all other voters to be healthy, because this member may be down for a long time. Learners
+        are not required: they may be standby members in another data center, which only their own hosts can query.
     """
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
@@ -109,22 +118,25 @@ def gate(
 
 
 def tolerates_restart(members: t.Sequence[Member], member_id: str) -> bool:  # pylint: disable=redefined-outer-name
-    """Whether the cluster could spare this member if all others were healthy. If not, waiting is pointless."""
+    """Return whether the cluster would keep its quorum without this member if all other members were healthy.
+
+    If not, waiting at the quorum gate is pointless.
+    """
     everyone = frozenset(member.id for member in members)
     verdict = gate(members, everyone, member_id, self_healthy=True)
     return verdict.passes and not verdict.downtime
 
 
 def initial_cluster(members: t.Iterable[tuple[str, t.Sequence[str]]]) -> str:
-    """``name=url`` for each name and each of its peer URLs, comma-separated."""
+    """Format ``ETCD_INITIAL_CLUSTER``: a comma-separated ``name=url`` for each peer URL of each member."""
     return ",".join(f"{name}={url}" for name, urls in members for url in urls)
 
 
 def joined_cluster(members: t.Sequence[Member], new: str, name: str) -> str:
-    """``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new``, as ``name``.
+    """Return ``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new`` and the name ``name``.
 
-    etcd only compares the URLs of the others, but would take two members with the same name for one: they get their IDs
-    as names.
+    etcd compares only the URLs of the other members, but treats two entries with the same name as one member. Other
+    members whose names are not unique are therefore listed under their IDs.
     """
     names = [(name if member.id == new else "") or member.label for member in members]
     return initial_cluster(
@@ -144,5 +156,6 @@ def parse_initial_cluster(text: str) -> dict[str, tuple[str, ...]]:
 
 
 def _first_8_bytes(data: bytes) -> str:
+    """Return the first 8 bytes of the SHA-1 hash of ``data`` as a hexadecimal ID."""
     digest = hashlib.sha1(data).digest()  # noqa: S324 - etcd's own choice, nothing is protected by it
     return f"{int.from_bytes(digest[:8], 'big'):x}"

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The votes of a cluster go from one data center to the other, while it serves.
+"""Move the votes of a running cluster from one data center to the other.
 
-Afterwards, the learners of the ``coming`` data center are the voters, and the members of the ``leaving`` one are no
-longer listed. etcd changes one voter at a time, so once neither data center has a majority by itself: if the link
-between them breaks just then, writes stop until it is back. Only a single request is between that moment and the next
-majority. Wherever the change ends, the member list tells where it was, and the same call goes on.
+Afterwards, the learners of the ``coming`` data center are the voters, and the members of the ``leaving`` data center
+are removed. etcd changes one voter at a time, so at one point neither data center has a majority by itself. If the link
+between them fails just then, writes stop until the link is back. That state lasts for a single request. After an
+interruption, the member list shows the progress, and the same call continues from there.
 """
 
 from __future__ import annotations
@@ -27,13 +27,13 @@ from .lock import WHEN_HELD, Lock
 from .member import CALL, REQUESTS
 
 PAUSE = 0.05
-# Seconds. etcd removes no voter before enough of the others have been connected for so long. Without this wait, the two
-# data centers would depend on each other meanwhile.
+# etcd removes a voter only after enough other voters have been connected for this many seconds. Waiting before the
+# first change avoids spending that time while the two data centers depend on each other.
 SETTLED = 5.0
 
 
 class VoteChange(t.NamedTuple):
-    """``kind`` is ``promote``, ``remove`` or ``lead``: of this member."""
+    """One step of a switchover. ``kind`` is ``promote``, ``remove`` or ``lead`` (make ``member`` the leader)."""
 
     kind: str
     member: Member
@@ -45,10 +45,11 @@ class VoteChange(t.NamedTuple):
 def next_change(
     members: t.Iterable[Member], leader: str, coming: t.Iterable[str], leaving: t.Iterable[str]
 ) -> VoteChange | None:
-    """The next change; ``None`` once there is nothing left to do. Members are given by their IDs, and come in this
-    order.
+    """Return the next step of a switchover, or ``None`` if the switchover is complete.
 
-    Both data centers vote before anybody leaves, and the leader leaves last, once the others have a majority.
+    First the ``coming`` learners are promoted, then the ``leaving`` followers are removed. If the leader is leaving, it
+    transfers the leadership and is removed last, when the new voters have a majority. ``leader``, ``coming`` and
+    ``leaving`` are member IDs, and members are handled in the given order.
     """
     listed = {member.id: member for member in members}
     staying, going = ([listed[one] for one in side if one in listed] for side in (coming, leaving))
@@ -63,7 +64,10 @@ def next_change(
 
 @dataclasses.dataclass
 class Switchover:
-    """One change of sides. ``endpoints`` of ``cluster`` are the client URLs of both data centers."""
+    """A switchover from the members ``leaving`` to the members ``coming``, which are given by ID.
+
+    The endpoints of ``cluster`` must include the client URLs of both data centers.
+    """
 
     cluster: ClusterClient
     coming: t.Sequence[str]
@@ -71,10 +75,12 @@ class Switchover:
     lock: Lock
 
     def run(self, *, timeout: float, dry: bool = False) -> list[str]:
-        """Begin within ``timeout`` seconds, and make all changes within as many. Returns them in order; ``dry`` only
-        tells the first one.
+        """Perform the switchover under the cluster lock, and return descriptions of the changes in order.
 
-        :raises Refused: it cannot begin, or did not end in time. What was changed stays changed.
+        ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
+        ``dry``, change nothing, and return only the first change.
+
+        :raises Refused: the switchover cannot start, or has not finished in time. Completed changes are kept.
         """
         members, leader, clients = self._begin(timeout, dry=dry)
         waiting = Waiting("the change of the voters", time.monotonic(), timeout)
@@ -92,7 +98,7 @@ class Switchover:
                     self._apply(change, servers)
                     problem = None
                 except (NotFound, Rejected, Unavailable, Unreachable) as error:
-                    problem = error  # what it came to is in the next list
+                    problem = error  # the next member list shows whether the change was applied
                     time.sleep(PAUSE)
                 with contextlib.suppress(Rejected, Unavailable, Unreachable):
                     members = on_any(servers, lambda client: client.members(timeout=CALL))
@@ -100,10 +106,15 @@ class Switchover:
                 if next_change(members, leader, self.coming, self.leaving) != change:
                     changes.append(str(change))
                 elif change.kind == "lead":
-                    self.coming = (*self.coming[1:], self.coming[0])  # another one may be able to
+                    self.coming = (*self.coming[1:], self.coming[0])  # try another member as the new leader
 
     def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
-        """The members, their leader and a client for each, once nothing is in the way and the lock is held."""
+        """Wait until the switchover can start, and acquire the cluster lock. With ``dry``, only check once.
+
+        Return the member list, the leader's ID, and a client for each member by ID.
+
+        :raises Refused: an obstacle remains after ``timeout`` seconds.
+        """
         waiting = Waiting("a cluster that can switch over", time.monotonic(), timeout)
         is_settled = False
         while True:
@@ -111,7 +122,7 @@ class Switchover:
             now = health_of(*observed)
             members = observed.members or ()
             clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
-            # Once those that leave have no majority any more, the change is finished, whatever is in the way.
+            # Once the leaving members have lost their majority, finish the switchover despite any obstacle.
             voters = {member.id for member in members if not member.is_learner}
             begun = 0 < len(voters) >= 2 * len(voters.intersection(self.leaving))
             reasons = [] if begun else obstacles(now, self.coming)
@@ -136,17 +147,21 @@ class Switchover:
             time.sleep(PAUSE)
 
     def _apply(self, change: VoteChange, servers: t.Sequence[Client]) -> None:
-        """Make a change while this run has the lock, which ``servers`` can release afterwards."""
+        """Request one change while holding the cluster lock. The lock is later released through ``servers``.
+
+        :raises Unavailable: another run holds the lock.
+        """
         holder = self.lock.take(servers)
         if holder:
             raise Unavailable(f"Another run is updating the cluster: {holder}.")
         on_any(servers, lambda client: REQUESTS[change.kind](client, change.member.id, timeout=CALL))
 
     def _in_order(self, clients: t.Mapping[str, Client], leader: str) -> list[Client]:
-        """Whom to ask: the leader, then those that stay."""
+        """Return the clients in the order to try: the leader, then the coming members, then the other members."""
         return [clients[one] for one in sorted(clients, key=lambda one: (one != leader, one not in self.coming))]
 
     def _unfinished(self, change: VoteChange, problem: ClientError | None, timeout: float) -> Refused:
+        """Build the error for a switchover that has timed out before ``change``, including the last ``problem``."""
         reason = f" {problem.message}" if problem is not None else ""
         return Refused(
             f"The change of data centers was not finished within {timeout:g} s; the next change is: {change}.{reason}",

@@ -31,7 +31,10 @@ _BUSY = "downgrade job in progress"
 
 @dataclasses.dataclass(frozen=True)
 class VersionChange:
-    """``clients`` are those of the cluster's members, ``limit`` is how long to wait, in seconds."""
+    """The preparation of a cluster for an upgrade or downgrade to another minor version.
+
+    ``clients`` connect to the cluster's members. ``limit`` is the timeout of each wait, in seconds.
+    """
 
     clients: t.Sequence[Client]
     check_endpoints: t.Callable[[t.Sequence[Client], float], tuple[ObservedEndpoint, ...]]
@@ -39,9 +42,10 @@ class VersionChange:
     limit: float
 
     def wait_for_upgrade(self, desired: Version) -> None:
-        """Wait until the cluster version is at most one minor below ``desired``: a newer server damages its data.
+        """Wait until the cluster version is at most one minor version below ``desired``.
 
-        Returns at once if no member is healthy or the cluster has no version yet.
+        A server that skips a minor version damages its data. Return at once if no member is healthy, or if the cluster
+        has no version yet.
 
         :raises Refused: the cluster version is still too low after ``limit`` seconds.
         """
@@ -61,12 +65,12 @@ class VersionChange:
             self.clock.sleep(PAUSE)
 
     def prepare_downgrade(self, line: str) -> list[str]:
-        """Enable the downgrade to a minor version, and wait until every member has converted its data.
+        """Enable the downgrade to the minor version ``line``, and wait until every member has converted its data.
 
-        Returns the actions. Other runs may do the same at the same time.
+        Return descriptions of the actions taken. Other runs may prepare the same downgrade concurrently.
 
-        :raises Refused: etcd rejects the downgrade, or the cluster is not ready after ``limit`` seconds. A downgrade
-            that this call enabled is then cancelled.
+        :raises Refused: etcd rejects the downgrade, or the cluster is not ready after ``limit`` seconds. After a
+            timeout, a downgrade that this call has enabled is cancelled.
         """
         target = Version.parse(f"{line}.0")
         waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
@@ -101,10 +105,12 @@ class VersionChange:
             self.clock.sleep(PAUSE)
 
     def validate(self, line: str) -> None:
-        """Check whether etcd would accept the downgrade to a minor version. Changes nothing.
+        """Check that etcd would accept a downgrade to the minor version ``line``, without changing anything.
 
-        :raises Refused: it would not.
-        :raises ClientError: no member could tell.
+        The check is skipped if a downgrade is already in progress.
+
+        :raises Refused: etcd rejects the downgrade.
+        :raises ClientError: no member has answered.
         """
         if downgrade_in(self.check_endpoints(self.clients, CHECK_TIMEOUT)):
             return
@@ -114,7 +120,7 @@ class VersionChange:
             raise _refused(line, error) from error
 
     def cancel_downgrade(self) -> list[str]:
-        """Cancel a downgrade in progress. Returns the actions.
+        """Cancel a downgrade in progress. Return a list that describes the action, or ``[]`` without a downgrade.
 
         :raises ClientError: no member accepted the call.
         """
@@ -126,7 +132,10 @@ class VersionChange:
         return ["cancel the downgrade"]
 
     def _enable(self, healthy: t.Sequence[Client], line: str, done: list[str]) -> str:
-        """Enable the downgrade. Returns why the cluster is not ready yet."""
+        """Try to enable the downgrade, and record a success in ``done``. Return why the cluster is not ready yet.
+
+        :raises Refused: etcd rejects the downgrade, for a reason other than a downgrade in progress.
+        """
         try:
             on_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL))
             on_any(healthy, lambda client: client.downgrade("ENABLE", line, timeout=CALL))
@@ -142,11 +151,13 @@ class VersionChange:
 
 
 def _stores_newer(endpoint: ObservedEndpoint, target: Version) -> bool:
+    """Return whether the endpoint's storage version is a newer minor version than ``target``."""
     stored = Version.parse_or_none(endpoint.status.storage_version) if endpoint.status is not None else None
     return stored is not None and stored[:2] > target[:2]
 
 
 def _refused(line: str, error: ClientError) -> Refused:
+    """Build the error for a downgrade that etcd has rejected."""
     return Refused(
         f"etcd rejects the downgrade to {line}: {error.message}",
         remedy="Check with quorum.etcd.cluster_info that all members run the same minor version.",

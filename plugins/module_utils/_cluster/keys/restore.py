@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bring keys back from a snapshot while the cluster serves."""
+"""Restore keys from a snapshot into a running cluster."""
 
 from __future__ import annotations
 
@@ -22,20 +22,20 @@ from ..._data_directory.revisions import KeyRevision, by_key, newest, revisions
 
 # --- Read any number of keys of a cluster in order, in bounded memory ---
 
-# Keys in the first answer and in any, since the next ones may have larger values than those before.
+# The number of keys in the first page, and the maximum for any page: later keys may have larger values.
 _FIRST, _MOST = 100, 1000
-# For each answer, etcd counts all keys of the range that was asked for. So many take it a few milliseconds.
+# For each page, etcd counts all keys in the requested range. Counting this many keys takes a few milliseconds.
 _COUNTED = 50_000
 _END = KeyRange.of_prefix(b"").end
 _COMPACTED = "has been compacted"
 
-Read = t.Callable[[KeyRange, int], KeyPage]  # the first keys of a range, and how many at most
+Read = t.Callable[[KeyRange, int], KeyPage]  # returns the first keys of a range, up to the given limit
 
 
 def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
-    """All keys of a range, sorted. The time grows no faster than their number.
+    """Yield all keys of a range in order, reading them page by page in linear time.
 
-    Where a range has too many keys to count them for each answer, its parts are read one after the other.
+    etcd counts the whole requested range for each page. A range with many keys is therefore split into smaller ranges.
     """
     first, ends, length = keys.first, [keys.end], _FIRST
     while ends:
@@ -52,8 +52,11 @@ def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
 
 
 def _ends_within(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]:
-    """Where parts of a range end, of which each contains the next one: those of the keys that begin like ``last``, with
-    one more byte each time, until ``first`` is none of them.
+    """Yield the end keys of nested ranges that split a large range, from the widest range to the narrowest.
+
+    ``first`` and ``last`` are the first and last key of the page just read. Each range covers a prefix of ``last`` that
+    is one byte longer than the previous prefix, up to the first prefix that ``first`` does not have. Only ends before
+    ``outer`` are yielded.
     """
     for size in range(1, len(last) + 1):
         end = KeyRange.of_prefix(last[:size]).end
@@ -64,9 +67,10 @@ def _ends_within(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]:
 
 
 def at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) -> Read:
-    """Reads all keys as they are now. If the cluster discards this revision meanwhile, the rest is as it is then.
+    """Return a function that reads pages of keys, all at the revision of the first page.
 
-    ``serializable`` reads a server's own copy, and so makes no other one work.
+    If the cluster compacts that revision meanwhile, the remaining pages are read at the revision that is current then.
+    With ``serializable``, a server answers from its own copy and puts no load on the other members.
     """
     revision = 0
 
@@ -90,17 +94,21 @@ def at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) 
     return read
 
 
-# --- What must be written so that a cluster has the keys of a snapshot again ---
+# --- Compare a snapshot with the cluster, and compute the necessary writes ---
 
-OWN = b"/quorum.etcd/"  # the lock of runs, and others that must not come back
+OWN = b"/quorum.etcd/"  # the prefix of the cluster lock and the collection's other keys, which are never restored
 
 # etcd's defaults allow transactions of 128 operations and 1.5 MiB.
 _MOST_WRITES, _MOST_BYTES = 128, 1 << 20
-_WRITE_BYTES = 64  # of a write in a transaction, besides its value and twice its key
+_WRITE_BYTES = 64  # the overhead of a write in a transaction, in addition to its value and twice its key
 
 
 class Difference(t.NamedTuple):
-    """A key that the snapshot and the cluster do not have in common. Each may be missing in one of them."""
+    """A key that differs between the snapshot and the cluster.
+
+    ``stored`` is the key in the snapshot, and ``present`` the key in the cluster. Either is ``None`` if the key is
+    missing there.
+    """
 
     key: bytes
     stored: KeyRevision | None
@@ -108,9 +116,9 @@ class Difference(t.NamedTuple):
 
 
 def distinct(prefixes: t.Iterable[str]) -> list[bytes]:
-    """The prefixes as bytes, sorted, without those whose keys also begin with another one.
+    """Return the prefixes as sorted bytes, without any prefix that a shorter prefix already covers.
 
-    :raises InvalidInput: one is empty, and would match every key.
+    :raises InvalidInput: a prefix is empty, and would match every key.
     """
     kept: list[bytes] = []
     for prefix in sorted(prefix.encode() for prefix in prefixes):
@@ -124,7 +132,11 @@ def distinct(prefixes: t.Iterable[str]) -> list[bytes]:
 def differences(
     stored: t.Iterable[KeyRevision], present: t.Iterable[KeyValue], value_of: t.Callable[[KeyRevision], bytes]
 ) -> t.Iterator[Difference]:
-    """Compare the keys of a snapshot with those of the cluster, both sorted. Leases do not count, only values."""
+    """Yield each key that only the snapshot or only the cluster has, or whose values differ.
+
+    ``stored`` (the snapshot) and ``present`` (the cluster) must be sorted by key. Leases are not compared, and the
+    collection's own keys are skipped.
+    """
     key_of = operator.attrgetter("key")
     both: t.Iterator[KeyRevision | KeyValue] = heapq.merge(stored, present, key=key_of)
     for key, entries in itertools.groupby(both, key=key_of):
@@ -142,13 +154,15 @@ def differences(
 
 
 def _has_value(present: KeyValue, stored: KeyRevision, value_of: t.Callable[[KeyRevision], bytes]) -> bool:
+    """Return whether a key has the same value in the cluster as in the snapshot."""
     return len(present.value) == stored.size and present.value == value_of(stored)
 
 
 def write_for(difference: Difference, value_of: t.Callable[[KeyRevision], bytes]) -> Write:
-    """What gives the key its value in the snapshot, unless it has changed meanwhile.
+    """Build the conditional write that resets a key to its value in the snapshot, or deletes it if it was not there.
 
-    Its lease has ended, or is about to: a key that exists keeps the one that it has now, and others get none.
+    The write succeeds only if the key has not changed since the comparison. The lease in the snapshot has expired or is
+    about to, so an existing key keeps its current lease, and a recreated key has no lease.
     """
     key, stored, present = difference
     value = None if stored is None else value_of(stored)
@@ -156,7 +170,7 @@ def write_for(difference: Difference, value_of: t.Callable[[KeyRevision], bytes]
 
 
 def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
-    """Writes that fit into one transaction each. A value that is too large for that is alone."""
+    """Group writes into batches that each fit into one transaction. An oversized write is a batch by itself."""
     batch: list[Write] = []
     size = 0
     for write in writes:
@@ -170,24 +184,25 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
         yield batch
 
 
-# --- Bring keys back from a snapshot while the cluster serves ---
+# --- Restore the keys ---
 #
-# Any number of keys takes bounded memory and small transactions. Each is only written if it is as it was when it was
-# compared, so an interrupted restore is simply repeated.
+# A restore uses bounded memory and small transactions for any number of keys. Each key is written only if it has not
+# changed since it was compared, so an interrupted restore can be repeated.
 
-NAMED = 100  # keys of each kind in the result
-_SHOWN = 5  # and in the text
+NAMED = 100  # the maximum number of key names of each kind in the result
+_SHOWN = 5  # the same in the summary text
 _TOO_MUCH = ("too many operations", "request is too large", "larger than max")
 
 
 @dataclasses.dataclass
 class Keys:
-    """How many keys there are of a kind, and the names of the first ones."""
+    """A count of keys, and the names of the first 100."""
 
     count: int = 0
     names: list[str] = dataclasses.field(default_factory=list)
 
     def add(self, key: bytes) -> None:
+        """Count a key, and record its name unless 100 names are already recorded."""
         self.count += 1
         if len(self.names) < NAMED:
             self.names.append(key_text(key))
@@ -199,11 +214,13 @@ class Keys:
 
 @dataclasses.dataclass
 class Restored:
-    """What was done with keys, or would be.
+    """The keys that a restore has changed or skipped, or would change or skip in check mode.
 
-    ``surplus`` are those that the snapshot does not have, and ``newer`` those with another value, if they were to be
-    left. ``unleased`` have lost their lease. ``conflicts`` were changed by others meanwhile, and ``oversized`` are too
-    large for this cluster: these were left, too.
+    :param surplus: keys that the snapshot does not have, and that were kept.
+    :param newer: keys with a different value than in the snapshot, which were not overwritten.
+    :param unleased: keys that had a lease in the snapshot, and were restored without a lease.
+    :param conflicts: keys that were skipped because another client changed them during the restore.
+    :param oversized: keys that were skipped because they are too large for this cluster.
     """
 
     created: Keys = dataclasses.field(default_factory=Keys)
@@ -216,7 +233,7 @@ class Restored:
     oversized: Keys = dataclasses.field(default_factory=Keys)
 
     def add(self, write: Write) -> None:
-        """Count a key that was written, or would be."""
+        """Count the key of a write as deleted, updated or created."""
         if write.value is None:
             self.deleted.add(write.key)
         elif write.mod_revision:
@@ -242,7 +259,7 @@ _TEXTS = {
 
 
 def text_of(restored: Restored, *, check_mode: bool) -> str:
-    """A line for each kind of keys, with the first names."""
+    """Summarize a restore with one line for each kind of key, giving the count and the first names."""
     kinds = [(getattr(restored, name), text) for name, text in _TEXTS.items()]
     lines = [f"{keys.count:,} {text}: {keys}" for keys, text in kinds if keys.count]
     if not restored.changed:
@@ -253,9 +270,10 @@ def text_of(restored: Restored, *, check_mode: bool) -> str:
 
 
 class Restorer:
-    """Writes keys below ``prefixes`` as they are in a database, and counts them in ``restored``.
+    """A restore of keys from a snapshot's database into a running cluster, with its counts in ``restored``.
 
-    ``overwrite`` keys with another value, and ``delete`` those that the database does not have.
+    Missing keys are always created. With ``overwrite``, keys with a different value are reset. With ``delete``, keys
+    that the snapshot does not have are deleted.
     """
 
     def __init__(self, database: Database, clients: t.Sequence[Client], *, overwrite: bool, delete: bool) -> None:
@@ -266,7 +284,12 @@ class Restorer:
         self.restored = Restored()
 
     def run(self, prefixes: t.Sequence[bytes], *, check_mode: bool) -> Restored:
-        """:raises ClientError: the cluster does not accept writes. Run again then."""
+        """Restore the keys under ``prefixes``, and return what was changed and skipped.
+
+        In check mode, write nothing.
+
+        :raises ClientError: the cluster does not accept writes. The restore can be repeated.
+        """
         for batch in batches(self._writes(prefixes)):
             if check_mode:
                 for write in batch:
@@ -276,9 +299,11 @@ class Restorer:
         return self.restored
 
     def _value(self, revision: KeyRevision) -> bytes:
+        """Read the value of a key's revision from the snapshot."""
         return self._database.read(revision.position, revision.size)
 
     def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
+        """Compare the snapshot with the cluster, and yield a write for each key to restore or delete."""
         stored = newest(by_key(revisions(self._database, tuple(prefixes))))
         read = at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
@@ -287,6 +312,10 @@ class Restorer:
                 yield write_for(difference, self._value)
 
     def _is_left(self, difference: Difference) -> bool:
+        """Return whether a differing key must be skipped, because ``delete`` or ``overwrite`` is off.
+
+        Also count the key as ``surplus`` or ``newer`` if it is skipped, or as ``unleased`` if it will lose its lease.
+        """
         key, stored, present = difference
         if stored is None:
             if not self._delete:
@@ -300,7 +329,11 @@ class Restorer:
         return False
 
     def _write(self, writes: t.Sequence[Write]) -> None:
-        """Write keys at once. If that is too much, or others have changed one of them, halve them and try again."""
+        """Apply the writes in one transaction, and count them in ``restored``.
+
+        If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
+        again. A single write that still fails is counted as oversized or as a conflict.
+        """
         kind = self.restored.conflicts
         try:
             if on_any(self._clients, lambda client: client.write_if(writes)) is not None:
@@ -321,6 +354,6 @@ class Restorer:
             kind.add(writes[0].key)
 
     def _is_written(self, write: Write) -> bool:
-        """Whether the key has its value, as after a request whose answer was lost."""
+        """Return whether the cluster already reflects the write, as it does if only the response was lost."""
         present = on_any(self._clients, lambda client: client.get(write.key))
         return write.value == (None if present is None else present.value)

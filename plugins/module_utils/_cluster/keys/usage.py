@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What fills a database: sums for the prefixes that matter, in bounded memory. Pure."""
+"""Add up the space that keys take in a database, by prefix and in bounded memory. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -17,19 +17,23 @@ from ..._core.model import size_text
 from ..._core.text import aligned, shortened
 from ..._data_directory.revisions import KeyRevision
 
-_SHARE = 0.05  # of all, from which a prefix counts
-_SAME = 0.9  # of a prefix, from which a part of it stands for all
+_SHARE = 0.05  # a prefix is reported if it takes at least this fraction of all space
+_SAME = 0.9  # a prefix is omitted if a longer prefix takes at least this fraction of its space
 _DEEPEST = 12  # levels of prefixes
-_CLOSED = 1000  # prefixes before those that do not matter are forgotten
+_CLOSED = 1000  # above this many finished prefixes, the small ones are dropped to limit memory
 _TOP = 10
-_ENTRY = 16  # bytes in the database beside the entry itself
-_OTHER_FIELDS = 50  # bytes of an entry beside key and value, typically
+_ENTRY = 16  # the database's overhead for each entry, in bytes
+_OTHER_FIELDS = 50  # the typical size of an entry's fields other than key and value, in bytes
 
 
 @dataclasses.dataclass
 class Usage:
-    """Sums for keys. ``size`` is what their present values take in the database, ``history`` what a compaction would
-    remove. ``revisions`` are all that are kept, the present ones included.
+    """The totals for a set of keys.
+
+    :param size: the bytes that the current values take in the database.
+    :param leased: the number of keys with a lease.
+    :param revisions: the number of stored revisions, including the current revisions.
+    :param history: the bytes that a compaction would free.
     """
 
     count: int = 0
@@ -40,6 +44,7 @@ class Usage:
 
     @property
     def space(self) -> int:
+        """The bytes that the current values and their history take together."""
         return self.size + self.history
 
     def add(self, other: Usage) -> None:
@@ -51,7 +56,7 @@ class Usage:
 
 
 class KeyUsage(t.NamedTuple):
-    """One key. ``writes`` is how often it was written since it was created, 0 if it is deleted."""
+    """The usage of one key. ``writes`` counts its writes since its creation, and is 0 for a deleted key."""
 
     key: bytes
     usage: Usage
@@ -59,14 +64,14 @@ class KeyUsage(t.NamedTuple):
 
 
 def of_cluster(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
-    """What etcd's API shows of keys. It has no history."""
+    """Yield the estimated usage of each key that was read through etcd's API, which does not show the history."""
     for entry in entries:
         size = len(entry.key) + len(entry.value) + _OTHER_FIELDS
         yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
 
 
 def of_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
-    """What a database shows of keys, from revisions sorted by key."""
+    """Yield the usage of each key, including its history, from a database's revisions sorted by key."""
     for key, revisions in itertools.groupby(sorted_revisions, key=operator.attrgetter("key")):
         number = stored = 0
         for last in revisions:
@@ -77,29 +82,31 @@ def of_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsa
 
 
 class Top:
-    """The keys with the highest numbers."""
+    """A ranking of the ten keys with the highest numbers."""
 
     def __init__(self) -> None:
         self._heap: list[tuple[int, bytes]] = []
 
     def add(self, number: int, key: bytes) -> None:
+        """Add a key to the ranking if its number is among the ten highest so far."""
         if len(self._heap) < _TOP:
             heapq.heappush(self._heap, (number, key))
         elif number > self._heap[0][0]:
             heapq.heapreplace(self._heap, (number, key))
 
     def highest(self) -> list[tuple[bytes, int]]:
+        """Return the ranked keys with their numbers, in descending order."""
         return [(key, number) for number, key in sorted(self._heap, key=lambda pair: (-pair[0], pair[1]))]
 
 
 class Summary:
-    """Adds up keys, which must be sorted."""
+    """The totals, largest keys, most written keys and largest prefixes of a sorted sequence of keys."""
 
     def __init__(self, keys: t.Iterable[KeyUsage]) -> None:
         self.total = Usage()
         self.largest = Top()
         self.most_written = Top()
-        self._open: list[tuple[bytes, Usage]] = []  # each prefix contains the next one
+        self._open: list[tuple[bytes, Usage]] = []  # the prefixes of the current key, from shortest to longest
         self._closed: dict[bytes, Usage] = {}
         for key, usage, writes in keys:
             self._add(key, usage)
@@ -108,9 +115,9 @@ class Summary:
         self._close(b"")
 
     def prefixes(self) -> list[tuple[bytes, Usage]]:
-        """Prefixes with a good part of all space, the largest first.
+        """Return the prefixes that take at least 5 % of all space, with their usage, and the largest first.
 
-        One is left out if nearly all of it is in a longer one.
+        A prefix is omitted if a longer prefix accounts for nearly all of its space.
         """
         self._forget()
         return sorted(
@@ -126,6 +133,7 @@ class Summary:
         )
 
     def _add(self, key: bytes, usage: Usage) -> None:
+        """Add a key's usage to the total and to its longest prefix that ends with a slash, opening new prefixes."""
         if self._open and not key.startswith(self._open[-1][0]):
             self._close(key)
         end = len(self._open[-1][0]) if self._open else 1  # most keys begin with a slash
@@ -139,7 +147,10 @@ class Summary:
         self.total.add(usage)
 
     def _close(self, key: bytes) -> None:
-        """Finish the prefixes with which a key does not begin."""
+        """Finish the open prefixes that ``key`` does not start with, and add the usage of each to its parent.
+
+        An empty key finishes all prefixes.
+        """
         while self._open and not (key and key.startswith(self._open[-1][0])):
             prefix, usage = self._open.pop()
             if self._open:
@@ -149,19 +160,19 @@ class Summary:
             self._forget()
 
     def _forget(self) -> None:
-        """Forget what does not matter now, as it will matter even less when there are more keys."""
+        """Drop the finished prefixes below 5 % of the space so far. Their share can only shrink with more keys."""
         least = _SHARE * self.total.space
         self._closed = {prefix: usage for prefix, usage in self._closed.items() if usage.space >= least}
 
 
 # --- The result of the module ``usage_info`` as text ---
 
-_SHOWN = 5  # of the largest and the most often written keys
-_NAME = 60  # columns
+_SHOWN = 5  # rows in the tables of the largest and the most often written keys
+_NAME = 60  # terminal columns for a key or prefix
 
 
 def text_of(result: t.Mapping[str, t.Any]) -> str:
-    """Tables for a terminal."""
+    """Format the result of the ``usage_info`` module as totals and tables for a terminal."""
     total, file = result["total"], result["database"]
     history = total.get("history")
     often = [(entry["key"], f"{entry['writes']:,}") for entry in result["most_written"] if entry["writes"] > 1]
@@ -183,6 +194,7 @@ def text_of(result: t.Mapping[str, t.Any]) -> str:
 
 
 def _prefixes(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the lines of the table of prefixes, or no lines if there are no prefixes."""
     if not prefixes:
         return []
     heads = {"PREFIX": "prefix", "KEYS": "count", "SIZE": "size", "HISTORY": "history"}
@@ -196,15 +208,18 @@ def _prefixes(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str,
 
 
 def _space(entry: t.Mapping[str, t.Any]) -> int:
+    """Return the bytes that a prefix takes, including its history."""
     return int(entry["size"] + entry.get("history", 0))
 
 
 def _cell(name: str, value: t.Any) -> str:
+    """Format the value of the column ``name`` in the table of prefixes."""
     if name == "prefix":
         return shortened(value, _NAME)
     return f"{value:,}" if name == "count" else size_text(value)
 
 
 def _keys(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
+    """Return the lines of a two-column table with the first five keys, or no lines if there are no keys."""
     rows = [(shortened(name, _NAME), number) for name, number in keys[:_SHOWN]]
     return aligned([(title, unit), *rows]) if rows else []

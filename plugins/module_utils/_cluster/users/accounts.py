@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Users and roles of a cluster: reads them, and makes them as desired.
+"""Read and change the users and roles of a cluster.
 
-Every call may be repeated: after a lost response another server is used, and a process that was killed is run again.
+Every call is safe to repeat: after a lost response it is sent to another server, and a killed run may be started again.
 """
 
 from __future__ import annotations
@@ -28,8 +28,8 @@ _Answer = t.TypeVar("_Answer")
 class Accounts:
     """The users and roles of a cluster. Every method may raise a ``ClientError``.
 
-    ``changed`` is whether there was anything to do. In a ``dry`` run it is not done. ``own_name`` returns the user that
-    the clients log in as.
+    ``changed`` is whether any change was necessary. With ``dry``, changes are not sent to etcd. ``own_name`` returns
+    the name of the user that the clients log in as.
     """
 
     def __init__(self, clients: t.Sequence[Client], *, dry: bool = False, own_name: t.Callable[[], str] = str) -> None:
@@ -39,9 +39,12 @@ class Accounts:
         self.changed = False
 
     def enabled(self) -> bool:
-        """Whether authentication is on. Every version answers this to a login, without a look at the name.
+        """Return whether authentication is enabled.
 
-        :raises Unauthenticated: it is on, and the clients cannot log in.
+        The check is a login with an empty name, because every etcd version reports that authentication is off before it
+        looks at the name.
+
+        :raises Unauthenticated: authentication is enabled, and the clients cannot log in.
         """
         if self._log_in("", "") == "off":
             return False
@@ -49,17 +52,17 @@ class Accounts:
         return True
 
     def roles_of(self, user: str) -> tuple[str, ...] | None:
-        """``None`` where there is no such user."""
+        """Return the roles of a user, or ``None`` if the user does not exist."""
         answer = self._read("UserGet", {"name": user})
         return None if answer is None else tuple(answer.get("roles", ()))
 
     def permissions_of(self, role: str) -> Permissions | None:
-        """``None`` where there is no such role."""
+        """Return the access that a role has to each key range, or ``None`` if the role does not exist."""
         answer = self._read("RoleGet", {"role": role})
         if answer is None:
             return None
         return {
-            # what is 0 in etcd's messages, or empty, is left out of its JSON
+            # etcd omits fields that are zero or empty from its JSON.
             KeyRange(*(base64.b64decode(permission.get(name, "")) for name in ("key", "range_end"))): str(
                 permission.get("permType", "READ")
             ).lower()
@@ -67,19 +70,18 @@ class Accounts:
         }
 
     def change_role(self, role: str, observed: Permissions | None, desired: Permissions | None) -> None:
-        """Make a role as desired; ``None`` stands for one that does not exist."""
+        """Create, update or delete a role so that it has the desired permissions. ``None`` means no such role."""
         self.carry_out(role_calls(role, observed, desired))
 
     def change_user(self, user: User, roles: t.Collection[str] | None, *, set_unseen: bool = False) -> bool:
-        """Make a user as desired, which has these ``roles``, or ``None`` where it does not exist.
+        """Create or update a user. Return whether the user was created, recreated, or given a new password.
 
-        Returns whether it logs in with something new.
+        A password can be compared only while authentication is enabled. While it is disabled, the password of an
+        existing user is left unchanged, or is set on every call if ``set_unseen`` is true.
 
-        A password can be compared only while authentication is on. While it is off, that of a user who exists is left
-        as it is, or with ``set_unseen`` set each time.
-
-        :raises Refused: this is root, or the user that the clients log in as, and would lose its role.
-        :raises InvalidInput: one of its roles does not exist.
+        :param roles: the user's current roles, or ``None`` if the user does not exist.
+        :raises Refused: root, or the user that the clients log in as, would lose the role root.
+        :raises InvalidInput: a desired role does not exist.
         """
         login = ""
         if roles is not None and (user.certificate or user.password is not None):
@@ -87,14 +89,15 @@ class Accounts:
             if login == "off":
                 login = "refused" if set_unseen and not user.certificate else ""
         calls = user_calls(user, roles, login)
-        needed = user.name in (ROOT, self._own_name())  # by etcd, or until the end
+        needed = user.name in (ROOT, self._own_name())  # etcd needs root, and this run needs its own user
         if needed and any(map(_takes_root, calls)) and self._log_in("", "") != "off":
             raise Refused(
                 f"{user.name} would lose the role root, which it needs while authentication is on.",
                 remedy="Leave its role and its way to log in as they are"
                 + ("." if user.name == ROOT else ", or log in as another user."),
             )
-        missing = [] if self._dry else self._missing_roles(calls)  # in check mode, an earlier task has not made them
+        # In check mode, an earlier task has not really created its roles.
+        missing = [] if self._dry else self._missing_roles(calls)
         if missing:
             raise InvalidInput(
                 f"{user.name} was not changed, as there is no role {', '.join(missing)}.", remedy="Create it first."
@@ -103,16 +106,17 @@ class Accounts:
         return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
 
     def remove_user(self, user: str, roles: t.Collection[str] | None) -> None:
-        """Remove a user, unless its ``roles`` are ``None``: then it does not exist."""
+        """Delete a user. Do nothing if its current ``roles`` are ``None``, which means that it does not exist."""
         if roles is not None:
             self.carry_out([Call("UserDelete", {"name": user})])
 
     def enable(self, password: str) -> None:
-        """Enable authentication with this password for root, and log in.
+        """Create the role root and the user root with this password, enable authentication, and verify the login.
 
-        Root is made anew: it may have been made without a password, and would then never get one.
+        An existing user root is recreated, because etcd never sets a password for a user that was created without a
+        password.
 
-        :param password: one that the clients log in with.
+        :param password: the password that the clients log in with.
         """
         permissions, roles = self.permissions_of(ROOT), self.roles_of(ROOT)
         self.change_role(ROOT, permissions, permissions or {})
@@ -122,22 +126,27 @@ class Accounts:
         self._verify(enabled=True)
 
     def disable(self) -> None:
+        """Disable authentication, and verify that it is disabled."""
         self.carry_out([Call("AuthDisable", {})])
         self._verify(enabled=False)
 
     def carry_out(self, calls: t.Iterable[Call]) -> None:
-        """Make these calls, one after the other."""
+        """Send the calls to etcd in order, and set ``changed`` if there are any. A dry run only sets ``changed``."""
         for call in calls:
             self.changed = True
             if not self._dry:
                 self._change(call)
 
     def _missing_roles(self, calls: t.Iterable[Call]) -> list[str]:
-        """The roles that would be granted and do not exist. etcd grants root in any case."""
+        """Return the roles that the calls would grant but that do not exist. etcd can always grant root."""
         granted = [str(call.request["role"]) for call in calls if call.name == "UserGrantRole"]
         return [role for role in granted if role != ROOT and self.permissions_of(role) is None]
 
     def _verify(self, *, enabled: bool) -> None:
+        """Check that authentication is enabled or disabled as expected, except in a dry run.
+
+        :raises Rejected: authentication has the opposite state.
+        """
         if not self._dry and self.enabled() != enabled:
             raise Rejected(
                 f"etcd accepted to {'enable' if enabled else 'disable'} authentication, and it is not so.",
@@ -145,7 +154,7 @@ class Accounts:
             )
 
     def _on_any(self, request: t.Callable[[Client], _Answer]) -> _Answer:
-        """Begin with the server that answered last: one that is hung would delay each call."""
+        """Send a request to any server, starting with the last server that answered, to avoid a hung server."""
 
         def answered(client: Client) -> _Answer:
             answer = request(client)
@@ -155,10 +164,11 @@ class Accounts:
         return on_any(self._clients, answered)
 
     def _change(self, call: Call) -> None:
+        """Send one call, and ignore the error if its object is already added, deleted or revoked."""
         try:
             self._on_any(lambda client: client.change_auth(call.name, call.request))
         except NotFound:
-            # done before, and the answer got lost
+            # An earlier attempt has succeeded, but its response was lost.
             if not call.name.endswith(("Delete", "RevokeRole", "RevokePermission")):
                 raise
         except Rejected as error:
@@ -166,6 +176,7 @@ class Accounts:
                 raise
 
     def _read(self, call: str, request: t.Mapping[str, t.Any]) -> dict[str, t.Any] | None:
+        """Return the response to a read call, or ``None`` if the user or role does not exist."""
         try:
             return self._on_any(lambda client: client.read_auth(call, request))
         except NotFound as error:
@@ -174,7 +185,11 @@ class Accounts:
             raise
 
     def _log_in(self, user: str, password: str) -> str:
-        """What became of it: ``off``, ``accepted``, ``refused``, or ``certificate`` where the user has no password."""
+        """Try to log in, and return the outcome.
+
+        The outcome is ``accepted``, ``refused``, ``off`` if authentication is disabled, or ``certificate`` if the user
+        has no password.
+        """
         request = {"name": user, "password": password}
         try:
             self._on_any(lambda client: client.read_auth("Authenticate", request))
@@ -189,24 +204,24 @@ class Accounts:
 
 
 def _takes_root(call: Call) -> bool:
-    """Whether a user can no longer manage others after this call."""
+    """Return whether the call deletes a user, or revokes the role root from a user."""
     return call.name == "UserDelete" or (call.name == "UserRevokeRole" and call.request["role"] == ROOT)
 
 
 def login_name(connection: Connection) -> str:
-    """The user that a connection logs in as, or that its certificate is for; empty if there is none."""
+    """Return the connection's user, else the common name of its client certificate, else an empty string."""
     if connection.user or not connection.client_cert:
         return connection.user or ""
-    with contextlib.suppress(InvalidInput):  # without TLS, nothing reads the file
+    with contextlib.suppress(InvalidInput):  # without TLS the file is unused, so it may be invalid
         return common_name(connection.client_cert)
     return ""
 
 
 @contextlib.contextmanager
 def accounts_of(params: t.Mapping[str, t.Any], connection: Connection, *, dry: bool) -> t.Iterator[Accounts]:
-    """The accounts of the cluster in a module's connection options.
+    """Connect to the cluster in a module's connection options, and yield its ``Accounts``.
 
-    :raises InvalidInput: an endpoint cannot be used, or there is none.
+    :raises InvalidInput: an endpoint is invalid, or no endpoint is given.
     """
     with connected(params["endpoints"], connection, params["transport"]) as clients:
         yield Accounts(clients, dry=dry, own_name=lambda: login_name(connection))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Users and roles: what is desired, and the calls that lead there from what etcd shows. Pure."""
+"""Compute the API calls that give users and roles their desired state. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ ACCESS = ("read", "write", "readwrite")
 ROOT = "root"
 
 Permissions = t.Mapping[KeyRange, str]
-"""What a role may do with keys: one of ``ACCESS`` for each range."""
+"""The permissions of a role: a value from ``ACCESS`` for each key range."""
 
 Calls = t.Tuple["Call", ...]
 
@@ -30,10 +30,10 @@ class Call(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class User:
-    """A user as desired.
+    """The desired state of a user.
 
-    ``certificate``: it has no password, and logs in by a certificate with its name. ``roles`` are all that it has, or
-    with ``append`` those that it has at least.
+    With ``certificate``, the user has no password, and logs in with a client certificate that has its name. ``roles``
+    is the complete list of its roles. With ``append``, the user also keeps its other roles.
     """
 
     name: str
@@ -44,9 +44,9 @@ class User:
 
 
 def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) -> dict[KeyRange, str]:
-    """Permissions out of a list of ranges for each access. Those to read and to write add up.
+    """Convert ``{access: [key range, ...]}`` to ``{key range: access}``. Read and write combine to ``readwrite``.
 
-    :raises InvalidInput: a range has no keys.
+    :raises InvalidInput: a range contains no keys.
     """
     permissions: dict[KeyRange, str] = {}
     for access in ACCESS:
@@ -57,7 +57,7 @@ def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) ->
 
 
 def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
-    """The reverse of ``parse_permissions``, in a stable order and without accesses that have no range."""
+    """Convert permissions to ``{access: [key range, ...]}``, with sorted ranges and without empty lists."""
     access_by_keys = permissions or {}
     shown = {
         access: sorted(str(keys) for keys in access_by_keys if access_by_keys[keys] == access) for access in ACCESS
@@ -66,13 +66,17 @@ def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
 
 
 def desired_permissions(observed: Permissions | None, desired: Permissions, *, append: bool) -> dict[KeyRange, str]:
-    """What a role may do in the end. With ``append`` it keeps what it may do."""
+    """Return the permissions that a role should end up with: ``desired``, merged with ``observed`` if ``append``."""
     kept = dict(observed or {}) if append else {}
     return {**kept, **{keys: _both(kept.get(keys), access) for keys, access in desired.items()}}
 
 
 def role_calls(role: str, observed: Permissions | None, desired: Permissions | None) -> Calls:
-    """``None`` stands for a role that does not exist. A permission that is replaced is never missing in between."""
+    """Return the API calls that change a role from the ``observed`` to the ``desired`` permissions.
+
+    ``None`` means that the role does not exist. Grants precede revocations, so replacing a permission never interrupts
+    access.
+    """
     if desired is None:
         return () if observed is None else (Call("RoleDelete", {"role": role}),)
     present = observed or {}
@@ -86,17 +90,20 @@ def role_calls(role: str, observed: Permissions | None, desired: Permissions | N
 
 
 def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls:
-    """The calls for a user that has these ``roles``, ``None`` if it does not exist.
+    """Return the API calls that create or update a user.
 
-    :param login: what became of a login with the desired password: ``accepted``, ``refused``, ``certificate`` (the user
-        has no password), or empty where it was not tried.
-    :raises InvalidInput: the user does not exist, and has no way to log in.
-    :raises Refused: etcd gives no password to a user without one, and to make it anew may cost it roles.
+    A user that switches between password and certificate is deleted and created again.
+
+    :param roles: the user's current roles, or ``None`` if the user does not exist.
+    :param login: the outcome of a login with the desired password: ``accepted``, ``refused``, ``certificate`` (the user
+        has no password), or an empty string if no login was tried.
+    :raises InvalidInput: the user does not exist, and neither a password nor ``certificate`` is given.
+    :raises Refused: the user must be recreated, and would lose roles that ``append`` should keep.
     """
     calls: list[Call] = []
     if roles is None and user.password is None and not user.certificate:
         raise InvalidInput(f"There is no user {user.name} yet.", remedy="Set password or no_password.")
-    # etcd ignores a new password for a user without one, and cannot take one away
+    # etcd can neither set a password for a user that has no password, nor remove a password.
     if roles is not None and login and user.certificate != (login == "certificate"):
         lost = sorted(set(roles) - set(user.roles)) if user.append else []
         if lost:
@@ -119,4 +126,5 @@ def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls
 
 
 def _both(first: str | None, second: str) -> str:
+    """Combine two kinds of access: different kinds give ``readwrite``. ``first`` may be ``None``."""
     return second if first in (None, second) else "readwrite"

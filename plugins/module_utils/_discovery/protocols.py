@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose the registry for a protocol, and the settings with which members use it."""
+"""Create the client for a discovery protocol, and the settings with which members use that protocol."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from .v2 import PublicRegistry, UrlHttp, V2Registry
 
 
 class V3Registry(TokenRegistry):
-    """Stores tokens as keys in any etcd with the v3 API, for members from 3.6 on."""
+    """A discovery service that stores tokens as keys in any etcd with the v3 API, for members from 3.6 on."""
 
     protocol = "v3"
 
@@ -59,10 +59,11 @@ class V3Registry(TokenRegistry):
 
     @staticmethod
     def _root(token: str) -> str:
+        """Validate a token, and return the prefix of its keys."""
         return f"/{PREFIX}/{check_token(token)}/"
 
 
-# --- Choose the registry for a protocol, and the settings with which members use it ---
+# --- Choose the discovery service for a protocol, and the settings with which members use it ---
 
 PROTOCOLS = ("v3", "v2", "public")
 
@@ -70,9 +71,10 @@ PROTOCOLS = ("v3", "v2", "public")
 def environment(
     observed: ObservedToken, protocol: str, endpoints: t.Sequence[str], connection: Connection
 ) -> dict[str, str]:
-    """The additional variables for a member's first start, without ``ETCD_DISCOVERY_PASSWORD``.
+    """Return the variables with which a member bootstraps from a token, except ``ETCD_DISCOVERY_PASSWORD``.
 
-    The empty ``ETCD_INITIAL_CLUSTER`` overrides that in ``etcd.env``, as etcd only accepts one bootstrap method.
+    ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in ``etcd.env``, because etcd accepts only
+    one bootstrap method.
     """
     first = {"ETCD_INITIAL_CLUSTER": "", "ETCD_INITIAL_CLUSTER_STATE": "new"}
     if protocol != "v3":
@@ -95,9 +97,9 @@ def environment(
 
 @contextlib.contextmanager
 def registry_at(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iterator[TokenRegistry]:
-    """Create the client for the registry in a module's options, without sending a request.
+    """Yield a client for the discovery service in a module's options, without sending a request.
 
-    :raises InvalidInput: there is no endpoint, or one is not valid.
+    :raises InvalidInput: no endpoint is given, an endpoint is invalid, or the options do not fit the protocol.
     """
     protocol, endpoints = params["protocol"], params["endpoints"]
     require_endpoints(endpoints)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Discovery tokens: read, create and remove them in any registry."""
+"""Read, create and remove discovery tokens, independently of the protocol of the discovery service."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .._core.model import encode
 # --- A discovery token and the members that have registered with it ---
 #
 # A token can be used once to bootstrap a cluster. Members register with it until their number reaches its size. The
-# keys are those of etcd's packages ``etcdserver/api/v3discovery`` and ``v2discovery``.
+# keys are defined by etcd's packages ``etcdserver/api/v3discovery`` and ``v2discovery``.
 
 PREFIX = "_etcd/registry"
 
@@ -37,10 +37,13 @@ class Registration:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedToken:
-    """The state of a token in its registry.
+    """The state of a token in its discovery service.
 
-    ``url`` is the value of the members' setting ``discovery``, empty for v3. ``size`` is ``None`` if it is not set or
-    not valid. ``registrations`` are in the order in which members count them. ``revision`` is that of the size, or 0.
+    :param registry: the endpoint of the discovery service.
+    :param url: the value for the members' setting ``discovery``. Empty for the v3 protocol.
+    :param size: the expected number of members, or ``None`` if it is not set or not valid.
+    :param registrations: the registered members, in the order in which etcd counts them.
+    :param revision: the revision at which the size was written, or 0.
     """
 
     token: str
@@ -54,7 +57,7 @@ class ObservedToken:
 
     @property
     def full(self) -> bool:
-        """Whether no further member can join with it."""
+        """Whether the number of valid registrations has reached the size, so that no further member can join."""
         return (
             self.size is not None
             and sum(bool(registration.peer_urls) for registration in self.registrations) >= self.size
@@ -62,12 +65,12 @@ class ObservedToken:
 
     @property
     def usable(self) -> bool:
-        """Whether it can be used to bootstrap a cluster."""
+        """Whether the token can bootstrap a cluster: it exists with a valid size, and has no registrations."""
         return self.exists and self.size is not None and not self.registrations and not self.problem
 
 
 def describe(observed: ObservedToken) -> str:
-    """The state of a token, as a sentence without a full stop."""
+    """Describe the state of a token in a sentence without a full stop."""
     where = observed.url or observed.registry
     text = f"The discovery token {observed.token}" + ("" if observed.token == where else f" ({where})")
     if not observed.exists:
@@ -83,7 +86,7 @@ def describe(observed: ObservedToken) -> str:
 
 
 def facts(observed: ObservedToken) -> dict[str, t.Any]:
-    """The state of a token, as modules return it."""
+    """Return the state of a token as the dictionary that modules return."""
     return {
         **{name: getattr(observed, name) for name in ("token", "url", "exists", "size", "full", "usable", "problem")},
         "registrations": list(map(encode, observed.registrations)),
@@ -91,7 +94,7 @@ def facts(observed: ObservedToken) -> dict[str, t.Any]:
 
 
 def with_registrations(observed: ObservedToken, size: str | None, members: t.Sequence[Registration]) -> ObservedToken:
-    """Add the size and registrations, and the problem that a member would have with them."""
+    """Return a copy of the token with its parsed size, its registrations, and any problem that they show."""
     number = int(size) if size is not None and re.match(r"[0-9]{1,4}\Z", size) and int(size) > 0 else None
     names = [member.name for member in members if member.name]
     repeated_names = sorted({name for name in names if names.count(name) > 1})
@@ -123,28 +126,28 @@ def parse_registration(member_id: str, value: str) -> Registration:
     )
 
 
-# --- Read, create and remove discovery tokens in any registry ---
+# --- Read, create and remove discovery tokens in any discovery service ---
 
 ATTEMPTS = 3
 
 
 class TokenRegistry(t.Protocol):
-    """Stores tokens. Its methods raise ``ClientError``, and ``InvalidInput`` for a token that is not valid."""
+    """A discovery service. Its methods raise ``ClientError``, or ``InvalidInput`` for an invalid token."""
 
     protocol: str
     endpoints: tuple[str, ...]
 
     def observe(self, token: str) -> ObservedToken:
-        """Read a token."""
+        """Return the state of a token. A token that does not exist is not an error."""
 
     def new(self, size: int) -> str:
         """Create a random token and return it. The caller verifies it, as the response may be lost."""
-        token = secrets.token_hex(16)  # as discovery services make them
+        token = secrets.token_hex(16)  # the format that discovery services use
         self.resize(ObservedToken(token, self.endpoints[0]), size)
         return token
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
-        """Set the size, unless it has changed since it was observed. Returns whether it was set."""
+        """Set a token's size, creating the token if necessary. Return false if it has changed since ``observed``."""
 
     def remove(self, token: str) -> None:
         """Remove a token with its registrations."""
@@ -152,7 +155,7 @@ class TokenRegistry(t.Protocol):
 
 @dataclasses.dataclass(frozen=True)
 class TokenChange:
-    """The result of a change. ``after`` is ``None`` in check mode if the token would be created."""
+    """The result of a change. ``after`` is ``None`` in check mode if a random token would be created."""
 
     changed: bool
     before: ObservedToken | None
@@ -160,11 +163,15 @@ class TokenChange:
 
 
 def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
-    """Create a token for a cluster of that size, or verify an existing one. Without ``token``, a random one is created.
+    """Ensure that an unused token exists for a cluster of ``size`` members.
+
+    If ``token`` is empty, create a random token.
+
+    An unused token with another size is resized.
 
     :raises Refused: a member has already registered with the token, or it is not a discovery token.
     :raises InvalidInput: the token or the size is not valid.
-    :raises ClientError: the registry is not available, or rejects the request.
+    :raises ClientError: the discovery service is not available, or rejects the request.
     """
     if size < 1:
         raise InvalidInput(f"A cluster cannot have {size} members.", remedy="Set size to 1 or more.")
@@ -199,11 +206,11 @@ def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = F
 
 
 def remove(registry: TokenRegistry, token: str, *, check_mode: bool = False) -> TokenChange:
-    """Remove a token.
+    """Remove a token with its registrations, if it exists.
 
-    :raises Refused: it is not a discovery token, but for example a registry, with all its tokens.
-    :raises InvalidInput: the token is not valid, or cannot be removed.
-    :raises ClientError: the registry is not available, or rejects the request.
+    :raises Refused: the path is not a single token, but for example the directory that contains all tokens.
+    :raises InvalidInput: the token is not valid, or belongs to a public service and cannot be removed.
+    :raises ClientError: the discovery service is not available, or rejects the request.
     """
     before = observe(registry, token)
     if before.size is None and any(not registration.peer_urls for registration in before.registrations):
@@ -219,10 +226,10 @@ def remove(registry: TokenRegistry, token: str, *, check_mode: bool = False) -> 
 
 
 def observe(registry: TokenRegistry, token: str) -> ObservedToken:
-    """Read a token.
+    """Return the state of a token. A token that does not exist is not an error.
 
     :raises InvalidInput: the token is not valid.
-    :raises ClientError: the registry is not available, or rejects the request.
+    :raises ClientError: the discovery service is not available, or rejects the request.
     """
     with explaining_errors(registry, f"the discovery token {token}", "be read"):
         return registry.observe(token)
@@ -230,7 +237,10 @@ def observe(registry: TokenRegistry, token: str) -> ObservedToken:
 
 @contextlib.contextmanager
 def explaining_errors(registry: TokenRegistry, token: str, verb: str) -> t.Iterator[None]:
-    """Add what failed, the registry and a remedy to errors, as in "The discovery token X cannot be read in …"."""
+    """Raise a ``ClientError`` from the block again, adding the operation, the discovery service and a remedy.
+
+    ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …".
+    """
     try:
         yield
     except ClientError as error:
@@ -246,7 +256,10 @@ def explaining_errors(registry: TokenRegistry, token: str, verb: str) -> t.Itera
 
 
 def refuse_used(observed: ObservedToken) -> None:
-    """:raises Refused: a member has already registered with the token."""
+    """Check that no member has registered with the token.
+
+    :raises Refused: the token has registrations.
+    """
     if not observed.registrations:
         return
     raise Refused(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Discovery tokens in the v2 API of an etcd, and in public discovery services, which answer alike."""
+"""Manage discovery tokens in etcd's v2 API, and in public discovery services, which use the same protocol."""
 
 from __future__ import annotations
 
@@ -29,19 +29,19 @@ from .._core.errors import (
 from .._machine.waiting import within
 from .registry import PREFIX, ObservedToken, TokenRegistry, describe, parse_registration, with_registrations
 
-# --- Requests to registries that speak HTTP ---
+# --- HTTP requests to discovery services ---
 
 
-# Sends a request with a method to a URL, with a form if there is a third argument. Returns the status, whichever it is,
-# and the body, or raises ``ClientError`` if there is no response.
+# A function of a method, a URL and an optional form that sends a request. It returns the status and the body, even for
+# an error status, and raises ``ClientError`` if there is no response.
 Http = t.Callable[..., t.Tuple[int, str]]
 
 
 class UrlHttp:
-    """Sends requests with ``opener`` (``ansible.module_utils.urls.open_url``), each with the connection's timeout.
+    """An HTTP client that uses ``opener`` (``ansible.module_utils.urls.open_url``) and the connection's timeout.
 
-    With a user, redirects are not followed, so that the password is only sent to the URL's host. ``use_proxy`` enables
-    the proxy settings of the environment.
+    If a user is set, redirects are not followed, so that the password is sent only to the URL's host. ``use_proxy``
+    enables the proxy settings of the environment.
     """
 
     _LIMIT = 1024 * 1024
@@ -52,6 +52,10 @@ class UrlHttp:
         self._use_proxy = use_proxy
 
     def __call__(self, method: str, url: str, form: t.Mapping[str, str] | None = None) -> tuple[int, str]:
+        """Send a request, and return the status and the body, even for an error status.
+
+        :raises ClientError: there was no response within the timeout.
+        """
         # The opener's timeout does not limit name resolution, nor the total time of a slow response.
         try:
             return within(self._connection.timeout, lambda: self._ask(method, url, form))
@@ -59,6 +63,7 @@ class UrlHttp:
             raise no_response(url, getattr(error, "reason", error), self._connection.timeout) from error
 
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
+        """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
         connection = self._connection
         try:
             answer = self._open(
@@ -85,7 +90,7 @@ class UrlHttp:
 
 
 def no_response(url: str, reason: t.Any, seconds: float) -> ClientError:
-    """The exception for a request without a response."""
+    """Build the error for a request without a response: an untrusted certificate, a timeout, or another failure."""
     text = str(reason) or type(reason).__name__
     if "CERTIFICATE_VERIFY_FAILED" in text:
         return Unauthenticated(
@@ -99,7 +104,7 @@ def no_response(url: str, reason: t.Any, seconds: float) -> ClientError:
     return Unreachable(f"{url} cannot be reached: {text}.", endpoint=url)
 
 
-# --- Discovery tokens in the v2 API of an etcd, and in public discovery services, which answer alike ---
+# --- Discovery tokens in etcd's v2 API and in public discovery services ---
 
 _OK = (200, 201)
 _KEY_NOT_FOUND = 100
@@ -113,7 +118,7 @@ _REMEDIES: dict[type[ClientError], str] = {
 
 
 class V2Registry(TokenRegistry):
-    """Stores tokens in the v2 API of an etcd 3.4 or 3.5 with ``enable-v2``, for members up to 3.6.
+    """A discovery service that stores tokens in the v2 API of etcd 3.4 or 3.5 (``enable-v2``), for members up to 3.6.
 
     If a token is a full discovery URL, the endpoints are not used.
     """
@@ -149,6 +154,7 @@ class V2Registry(TokenRegistry):
         self._on_any(token, remove)
 
     def _on_any(self, token: str, what: t.Callable[[str], _Answer]) -> _Answer:
+        """Call ``what`` with the token's URL at each endpoint until an endpoint is available, and return its result."""
         if "://" in token:
             return what(check_url(token))
         urls = [f"{endpoint}{self._root}/{check_token(token)}" for endpoint in self.endpoints]
@@ -165,6 +171,7 @@ class PublicRegistry(V2Registry):
     _root = ""
 
     def new(self, size: int) -> str:
+        """Ask the service for a new token for ``size`` members, and return the token's URL."""
         url = f"{self.endpoints[0]}/new?size={size}"
         status, body = self._http("GET", url)
         token = body.strip().strip('"')
@@ -177,18 +184,20 @@ class PublicRegistry(V2Registry):
         return check_url(token)
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
+        """Raise ``InvalidInput``, because only the service can create a token or set its size."""
         raise InvalidInput(
             f"{describe(observed)}. Only the discovery service can create one for {size} members.",
             remedy="Set no token: one is then created.",
         )
 
     def remove(self, token: str) -> None:
+        """Raise ``InvalidInput``, because only the service can remove a token."""
         url = self._on_any(token, str)
         raise InvalidInput(f"{url} can only be removed by the discovery service.")
 
 
 def read_directory(http: Http, token: str, url: str) -> ObservedToken:
-    """Read a token at its URL in the v2 API. ``_config`` is hidden and needs a separate request.
+    """Return the state of the token at ``url`` in the v2 API. The hidden ``_config`` key takes a second request.
 
     :raises NotFound: the server does not have this API.
     :raises Unavailable: the server is not available.
@@ -216,17 +225,21 @@ def read_directory(http: Http, token: str, url: str) -> ObservedToken:
 
 
 def error_code(body: str) -> int:
-    """The error code of the v2 API, 0 if there is none."""
+    """Return the ``errorCode`` in a response of the v2 API, or 0 if there is none."""
     code = (json_object(body) or {}).get("errorCode")
     return code if isinstance(code, int) else 0
 
 
 def excerpt(body: str) -> str:
-    """The beginning of a response, on one line."""
+    """Return the first 200 characters of a response on one line, or ``nothing`` if the response is empty."""
     return " ".join(body.split())[:200] or "nothing"
 
 
 def _node(url: str, body: str) -> dict[str, t.Any]:
+    """Return the ``node`` object in a response of the v2 API.
+
+    :raises Rejected: the response has no such object.
+    """
     node = (json_object(body) or {}).get("node")
     if not isinstance(node, dict):
         raise Rejected(f"{url} is not a discovery token: {excerpt(body)}.", endpoint=url, remedy="Check the token.")
@@ -234,16 +247,21 @@ def _node(url: str, body: str) -> dict[str, t.Any]:
 
 
 def _index(node: t.Mapping[str, t.Any], name: str) -> int:
+    """Return an integer field of a v2 node, such as ``createdIndex``, or 0 if the field is missing."""
     number = node.get(name)
     return number if isinstance(number, int) else 0
 
 
 def _last_part(node: t.Mapping[str, t.Any]) -> str:
+    """Return the last path component of a v2 node's key."""
     return str(node.get("key", "")).rpartition("/")[2]
 
 
 def _check_status(url: str, status: int, body: str) -> None:
-    """:raises ClientError: the status is an error."""
+    """Check that the HTTP status is 200 or 201.
+
+    :raises ClientError: the status is different. The subclass depends on the status.
+    """
     if status not in _OK:
         kind = kind_of(status)
         what = "does not belong to a registry with the protocol v2" if kind is NotFound else f"returned {status}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a dedicated dnsmasq, on a host without one to which records can be added."""
+"""Run a dedicated dnsmasq service on a host that has no dnsmasq to add the records to."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ PROGRAM = "/usr/sbin/dnsmasq"
 
 
 class Dedicated:
-    """The service of ``world``, with its configuration at ``path``."""
+    """A dedicated dnsmasq. ``world`` gives access to its service, and ``path`` is its configuration file."""
 
     def __init__(self, world: World, execute: RunCommand, path: str) -> None:
         self._world = world
@@ -30,18 +30,20 @@ class Dedicated:
     def serve(
         self, config: str, unit: str, hosts: str, port: int, *, timeout: float, accepted: t.Callable[[], object] = bool
     ) -> tuple[str, Outcome]:
-        """Run it with this configuration. Returns the previous one, and what was done with the service.
+        """Write the configuration, and start or restart dnsmasq if necessary.
 
-        :param hosts: the addresses that it reads from the hosts file.
-        :param accepted: is called before the service starts, if dnsmasq accepts the configuration.
+        Return the previous configuration, and the outcome for the service.
+
+        :param hosts: the entries that dnsmasq reads from the hosts file.
+        :param accepted: is called before the service starts, once dnsmasq has accepted the configuration.
         :raises InvalidInput: dnsmasq is not installed.
-        :raises Refused: members that are running need other records, too.
-        :raises ServiceError: dnsmasq rejects the configuration; nothing was changed.
-        :raises ServerFailed: the service does not start; it has its previous configuration.
+        :raises Refused: the configuration would remove the records of members that may be running.
+        :raises ServiceError: dnsmasq rejects the configuration. Nothing was changed.
+        :raises ServerFailed: the service does not start. Its previous configuration was restored.
         """
         previous = read_text(self._path)
         refuse_lost_members(previous, f"{config}{hosts}", self._path)
-        # After a killed run, the configuration with which it served last.
+        # A killed run leaves the last working configuration in the saved file.
         served = read_text(self._previous) or previous
         if not self._world.dry:
             if not os.access(PROGRAM, os.X_OK):
@@ -58,6 +60,7 @@ class Dedicated:
                 write_or_remove(self._path, config)
 
         def restore() -> None:
+            """Restore the last working configuration."""
             write_or_remove(self._path, served)
             write_or_remove(self._previous, "")
 
@@ -70,7 +73,7 @@ class Dedicated:
         return previous, outcome
 
     def remove(self) -> tuple[str, Outcome]:
-        """Remove the configuration, then the service. Returns what :meth:`serve` returns."""
+        """Remove the configuration and the service. Return the previous configuration and the service's outcome."""
         previous = read_text(self._path)
         if not self._world.dry:
             self._remove_upstream_file(read_text(self._previous) or previous)
@@ -79,7 +82,7 @@ class Dedicated:
         return previous, remove(self._world)
 
     def _remove_upstream_file(self, config: str) -> None:
-        """Remove the file in which the first release listed upstream nameservers, if its configuration read it."""
+        """Remove the file of upstream nameservers that the collection's first release wrote, if ``config`` uses it."""
         path = f"{os.path.splitext(self._path)[0]}.resolv"
         if f"resolv-file={path}" in config.splitlines():
             write_or_remove(path, "")

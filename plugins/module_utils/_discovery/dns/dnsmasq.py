@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Add records to an existing dnsmasq, by a file in its configuration directory."""
+"""Add records to an existing dnsmasq through a file in its configuration directory."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ from ..._machine.waiting import Waiting
 # A client whose query is refused asks its next nameserver at once. If that does not have the records, the name does
 # not exist for the client. Therefore, queries that arrive during the restart wait until the server can answer them.
 
-# Seconds that a query waits. The C library waits for five.
+# How long a query is held. The C library gives up after five seconds.
 _QUERY_LIMIT = 4.0
 _PAUSE = 0.01
-# Seconds for the server to answer what it has received already.
+# The time that the server has to answer the queries that it has already received.
 _SETTLE = 0.1
 _MOST_WAITING = 32
-# The size of an answer that every client accepts over UDP.
+# The largest answer that every client accepts over UDP.
 _UDP_SIZE = 512
 
 
 class DnsService(SystemdService):
-    """A DNS server. ``addresses`` returns those at which it listens."""
+    """A DNS service that holds queries during a restart. ``addresses`` returns its listen addresses."""
 
     def __init__(
         self, name: str, run: RunCommand, port: int, addresses: t.Callable[[], t.Iterable[str]], *, root: str = "/"
@@ -53,16 +53,17 @@ class DnsService(SystemdService):
         self._addresses = addresses
 
     def restart(self) -> None:
+        """Restart the service, and hold the UDP queries that arrive meanwhile until it can answer them."""
         with queries_wait(self._addresses(), self._port):
             super().restart()
 
 
 @contextlib.contextmanager
 def queries_wait(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
-    """Receive the queries to a server at these addresses, and pass each on over TCP once the server accepts it.
+    """Hold the UDP queries to a DNS server while the block restarts it, and forward them over TCP once it is back.
 
-    Of several sockets at an address, the newest receives the packets: first those of this function, then those of the
-    restarted server.
+    This binds a second socket to each address. The newest socket at an address receives the packets: first the socket
+    of this function, then the socket of the restarted server.
     """
     with contextlib.ExitStack() as stack:
         sockets = [
@@ -83,7 +84,7 @@ def queries_wait(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
 
 
 def _bind(address: str, port: int) -> socket.socket | None:
-    """A second socket at a server's address; ``None`` if the system refuses it, as for link-local addresses."""
+    """Bind a second UDP socket to a server's address. Return ``None`` if that fails, as for link-local addresses."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     sock = socket.socket(family, socket.SOCK_DGRAM)
     try:
@@ -99,7 +100,10 @@ def _bind(address: str, port: int) -> socket.socket | None:
 
 
 def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, restarted: threading.Event) -> None:
-    """Receive queries until the server has restarted and none is left, or it does not receive any itself."""
+    """Receive queries, and forward each query in the thread pool, until the server has restarted and no query is left.
+
+    After the restart, accept only a limited number of queries, in case the server's own socket does not receive them.
+    """
     remaining = _MOST_WAITING
     while remaining:
         try:
@@ -113,6 +117,7 @@ def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, r
 
 
 def _pass_on(sock: socket.socket, query: bytes, client: t.Any, deadline: float) -> None:
+    """Forward a UDP query to the local server over TCP, retrying until ``deadline``, and send the answer back."""
     host, port = sock.getsockname()[:2]
     server = ({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port)
     while time.monotonic() < deadline:
@@ -125,7 +130,7 @@ def _pass_on(sock: socket.socket, query: bytes, client: t.Any, deadline: float) 
 
 
 def _ask(server: tuple[str, int], query: bytes) -> bytes:
-    """The answer over TCP, where a length precedes each message; empty if the server closes the connection."""
+    """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early."""
     with socket.create_connection(server, timeout=_QUERY_LIMIT) as connection, connection.makefile("rb") as stream:
         connection.sendall(len(query).to_bytes(2, "big") + query)
         size = int.from_bytes(stream.read(2), "big")
@@ -134,17 +139,17 @@ def _ask(server: tuple[str, int], query: bytes) -> bytes:
 
 
 def _truncated(query: bytes) -> bytes:
-    """An answer without records, with the flags QR and TC: the client asks again over TCP."""
+    """Build an empty answer with the flags QR and TC, which makes the client repeat its query over TCP."""
     return query[:2] + bytes((query[2] | 0x82, query[3])) + query[4:]
 
 
-# --- Add records to an existing dnsmasq, by a file in its configuration directory ---
+# --- Add records to an existing dnsmasq through a file in its configuration directory ---
 #
-# Only supports a dnsmasq that is a systemd service. Those that other programs start, such as libvirt and
-# NetworkManager, are not changed, nor is any other DNS server.
+# Only a dnsmasq that is a systemd service is supported. A dnsmasq that another program starts, such as libvirt or
+# NetworkManager, is not changed, nor is any other DNS server.
 #
-# The previous content is saved beside the file until dnsmasq has restarted. If a run was killed, it is still there,
-# and the next run restarts dnsmasq again.
+# The previous content is saved next to the file until dnsmasq has restarted. If a run is killed, the saved copy
+# remains, and the next run restarts dnsmasq again.
 
 _CONFIG = "/etc/dnsmasq.conf"
 # The distributions' directory for more configuration files.
@@ -153,7 +158,7 @@ _NAME = "quorum-etcd"
 _STARTS_WITHIN = 15.0
 _POLL = 0.1
 _CONNECT_LIMIT = 2.0
-# Service, name and port of each member.
+# Matches the service, host name and port of each member's SRV record.
 _SERVERS = re.compile(r"(?m)^srv-host=(_etcd-server[^,]*),([^,]+),(\d+)")
 _OTHER_INVENTORY = (
     "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records."
@@ -161,7 +166,7 @@ _OTHER_INVENTORY = (
 
 
 class Holder(t.NamedTuple):
-    """A process that listens on the port. ``unit`` is its systemd service, or empty."""
+    """A process that listens on the DNS port. ``unit`` is its systemd service, or an empty string."""
 
     pid: int
     program: str
@@ -170,7 +175,11 @@ class Holder(t.NamedTuple):
 
 
 class Server(t.NamedTuple):
-    """A dnsmasq service. ``path`` is that of the managed file; empty if it reads no configuration directory."""
+    """A running dnsmasq service.
+
+    ``path`` is the managed file, or an empty string if the service reads no configuration directory. ``serves`` is
+    whether the service listens on the DNS port.
+    """
 
     unit: str
     command: tuple[str, ...]
@@ -179,9 +188,11 @@ class Server(t.NamedTuple):
 
 
 class Result(t.NamedTuple):
-    """``units`` are the services with the records, empty if there is no dnsmasq to add them to.
+    """The outcome of adding or removing records.
 
-    ``own``: the service was installed by the role. ``before`` and ``after`` are the contents of the managed file.
+    :param units: the services that have the records. Empty if there is no dnsmasq to add them to.
+    :param own: whether the role has installed the service.
+    :param before: the content of the managed file at ``path`` before the change. ``after`` is its new content.
     """
 
     changed: bool = False
@@ -213,12 +224,16 @@ class Dnsmasq:
         accepted: t.Callable[[], object] = bool,
         check_mode: bool = False,
     ) -> Result:
-        """Add ``text`` to the configuration of every dnsmasq that serves on this host.
+        """Write ``text`` to the managed file of every dnsmasq that serves on this host, and restart it if necessary.
 
-        :param listen: addresses of the role's dnsmasq in addition to loopback; empty for all.
-        :param accepted: is called before each restart, if dnsmasq accepts the text.
-        :raises Refused: dnsmasq rejects the text or does not start with it, and has its previous configuration again;
-            or it reads no configuration directory; or there is none, and the port is in use by another program.
+        Nothing is written if the role has installed the service (``own`` in the result), or if there is no dnsmasq
+        (``units`` is empty). An enabled dnsmasq that is down is started first.
+
+        :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
+        :param accepted: is called before the restart, once dnsmasq has accepted the text.
+        :raises Refused: dnsmasq rejects the text or does not start with it, in which case its configuration is
+            restored. Also raised if dnsmasq reads no configuration directory, or if there is no dnsmasq and another
+            process uses the port.
         """
         if self._is_own():
             return Result(own=True)
@@ -243,9 +258,9 @@ class Dnsmasq:
         return self._apply(text, chosen, accepted, check_mode)
 
     def remove(self, *, check_mode: bool = False) -> Result:
-        """Remove the managed file.
+        """Remove the managed file, and restart each dnsmasq that has read it.
 
-        :raises Refused: dnsmasq does not start without it, so it was restored.
+        :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
         chosen = [
             server for server in self._servers(self._holders()) if read_text(server.path) or _is_pending(server.path)
@@ -256,18 +271,23 @@ class Dnsmasq:
     # observe
 
     def _service_of(self, unit: str) -> SystemdService:
+        """Return a controller for the systemd service ``unit`` that holds DNS queries during a restart."""
+
         def addresses() -> set[str]:
             return {address for holder in self._holders() if holder.unit == unit for address in holder.addresses}
 
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
 
     def _is_own(self) -> bool:
+        """Return whether the role has installed the unit of the service."""
         return is_stateless_unit(self.service.unit())
 
     def _default_path(self) -> str:
+        """Return the path of the managed file in ``/etc/dnsmasq.d``."""
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")
 
     def _servers(self, holders: t.Sequence[Holder]) -> list[Server]:
+        """Return the running dnsmasq processes that are the main process of a systemd service."""
         servers = []
         for pid in _process.every(root=self._proc):
             program = _program(pid, self._proc)
@@ -280,7 +300,10 @@ class Dnsmasq:
         return servers
 
     def _path(self, arguments: t.Sequence[str]) -> str:
-        """The path of the managed file in the first directory that a dnsmasq with these arguments reads."""
+        """Return the path for the managed file in the first configuration directory of a dnsmasq with these arguments.
+
+        Return an empty string if that dnsmasq reads no existing directory.
+        """
         parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
         parser.add_argument("-7", "--conf-dir", action="append", default=[])
         parser.add_argument("-C", "--conf-file", action="append", default=[])
@@ -298,6 +321,7 @@ class Dnsmasq:
         return ""
 
     def _holders(self) -> list[Holder]:
+        """Return the processes that listen on the DNS port over TCP or UDP."""
         served = _process.sockets_of("tcp", "udp", root=self._proc)
         sockets = {link: address for link, (address, port) in served.items() if port == self._port}
         holders = []
@@ -309,7 +333,10 @@ class Dnsmasq:
         return holders
 
     def _check_free(self, observed: ObservedService, holders: t.Sequence[Holder], listen: t.Sequence[str]) -> None:
-        """:raises Refused: a new service would replace another one, or could not listen."""
+        """Check that a dedicated dnsmasq could be installed.
+
+        :raises Refused: a service with the same name exists, or another process listens on a needed address.
+        """
         unit = f"{self.service.name}.service"
         if observed.main_pid or os.path.lexists(self.service.path):
             raise Refused(
@@ -334,6 +361,7 @@ class Dnsmasq:
     def _apply(
         self, text: str, servers: t.Sequence[Server], accepted: t.Callable[[], object], check_mode: bool
     ) -> Result:
+        """Give the managed file of each server the content ``text``, and restart the servers whose file changes."""
         units = tuple(server.unit for server in servers if server.unit)
         result = Result(units=units)
         for path in dict.fromkeys(server.path for server in servers):
@@ -350,7 +378,10 @@ class Dnsmasq:
         return result
 
     def _replace(self, path: str, text: str, readers: t.Sequence[Server], accepted: t.Callable[[], object]) -> None:
-        """Change the managed file and restart its readers. If one does not start, restore the previous content."""
+        """Replace the managed file, and restart the servers that read it. An empty ``text`` removes the file.
+
+        :raises Refused: a server rejects the file or does not start. The previous content was restored.
+        """
         kept = _previous(path)
         previous = read_text(kept if _is_pending(path) else path)
         with changing(kept, "written"):
@@ -375,13 +406,14 @@ class Dnsmasq:
         os.unlink(kept)
 
     def _restart(self, server: Server) -> None:
+        """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again."""
         service = self._service_of(server.unit)
         previous, since = service.observed().main_pid, time.time()
         service.restart()
         self._wait(service, since, previous, serves=server.serves)
 
     def _start(self) -> None:
-        """Start an enabled service that is down, with the previous content of the file if a run was killed."""
+        """Start the service and wait for it. If a run was killed, restore the managed file's previous content first."""
         path = self._default_path()
         if _is_pending(path):
             write_or_remove(path, read_text(_previous(path)))
@@ -390,7 +422,11 @@ class Dnsmasq:
         self._wait(self.service, since)
 
     def _wait(self, service: SystemdService, since: float, previous: int = 0, *, serves: bool = False) -> None:
-        """:raises ServiceError: timed out before a process other than ``previous`` was running, or serving."""
+        """Wait until the service has a main process other than ``previous``. With ``serves``, it must also listen.
+
+        :param since: the Unix time from which journal lines are quoted in the error.
+        :raises ServiceError: the service has failed, or the wait has timed out.
+        """
         waiting = Waiting(f"the start of {service.name}", time.monotonic(), _STARTS_WITHIN)
         while True:
             observed = service.observed()
@@ -408,9 +444,10 @@ class Dnsmasq:
 
 
 def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str, text: str = "") -> None:
-    """``text`` is the configuration if nobody can look it up.
+    """Check the configuration of a dnsmasq command line by running it with ``--test``.
 
-    :raises ServiceError: a dnsmasq that is started with ``command`` would reject its configuration.
+    :param text: the content of a temporary configuration file, from which the error quotes the rejected line.
+    :raises ServiceError: dnsmasq rejects the configuration.
     """
     code, out, problem = run([*command, "--test"])
     if code:
@@ -424,11 +461,13 @@ def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str
 
 
 def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple[str, str]]) -> None:
-    """Verify a configuration where no dnsmasq reads it: one that starts meanwhile must not fail.
+    """Check a configuration by writing it to a hidden temporary file and running ``dnsmasq --test``.
 
-    :param path: where it is to be.
-    :param readers: the program and the name of each service that is to read it.
-    :raises ServiceError: one of them would reject it.
+    The file is hidden so that a dnsmasq that starts meanwhile does not read it and fail.
+
+    :param path: the final path of the configuration.
+    :param readers: the executable and the name of each service that will read the configuration.
+    :raises ServiceError: one of the executables rejects the configuration.
     """
     unread = _hidden(path, "new")
     with changing(unread, "written"):
@@ -441,13 +480,15 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
 
 
 def refuse_lost_members(before: str, after: str, path: str) -> None:
-    """Keep the records of members that this inventory does not know: they find each other only by these.
+    """Refuse a configuration change that would remove the DNS records of members that may still be running.
 
-    Only a refused connection proves that no member runs. A silent one may be behind a firewall, which is no reason to
-    keep its records if the others of its cluster are in this inventory: it was removed from it.
+    Such members may belong to another inventory, and need the records to find each other. The peer port of each member
+    that would lose its record is probed. Only a refused connection proves that the member is not running. A member that
+    does not respond may be behind a firewall. Its records are still removed if other members of its cluster keep
+    theirs, because the member was then removed from this inventory.
 
-    :param path: the file with the records.
-    :raises Refused: another inventory has, or may have, clusters with the same DNS hosts.
+    :param path: the file that contains the records.
+    :raises Refused: a member that would lose its record is running, or may be running in an unknown cluster.
     """
     kept = set(re.split(r"[\s,]+", after))
     known = {_cluster_of(service) for service, _name, _port in _SERVERS.findall(after)}
@@ -480,15 +521,15 @@ def refuse_lost_members(before: str, after: str, path: str) -> None:
 
 
 def _cluster_of(service: str) -> str:
-    """The name of a cluster's service, with or without TLS."""
+    """Return an SRV service name without ``-ssl``, which identifies its cluster with or without TLS."""
     return service.replace("_etcd-server-ssl", "_etcd-server", 1)
 
 
 def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> str:
-    """The first of these used addresses on which a new dnsmasq would listen; empty if there is none.
+    """Return the first of the used ``addresses`` that a new dnsmasq would need, or an empty string.
 
-    It listens on 127.0.0.1, ::1 and ``listen``, or if that is empty on all addresses. Other loopback addresses, such as
-    those of systemd-resolved, do not conflict.
+    dnsmasq listens on 127.0.0.1, ::1 and ``listen``, or on all addresses if ``listen`` is empty. Other loopback
+    addresses, such as the addresses of systemd-resolved, do not conflict.
     """
     needed = [ip_of(address) for address in ("127.0.0.1", "::1", *listen)]
     for address in addresses:
@@ -499,28 +540,29 @@ def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> 
 
 
 def _program(pid: int, proc: str) -> str:
+    """Return the path of a process's executable, even if the file has been deleted."""
     return _process.executable(pid, root=proc).replace(" (deleted)", "")
 
 
 def _unit(pid: int, proc: str) -> str:
-    """The service to whose control group a process belongs, unless it is in a container's."""
+    """Return the systemd service whose cgroup a process is in, or an empty string, as for a process in a container."""
     match = re.search(r"(?m)/([^/\n]+)\.service$", read_text(os.path.join(proc, str(pid), "cgroup")))
     return match.group(1) if match else ""
 
 
 def _previous(path: str) -> str:
-    """The path of the saved previous content."""
+    """Return the path at which the previous content of a file is saved during a change."""
     return _hidden(path, "previous")
 
 
 def _hidden(path: str, suffix: str) -> str:
-    """The path of a file beside another one. dnsmasq ignores names that begin with a dot."""
+    """Return the path ``.NAME.SUFFIX`` next to a file. dnsmasq ignores names that begin with a dot."""
     directory, name = os.path.split(path)
     return os.path.join(directory, f".{name}.{suffix}")
 
 
 def _is_pending(path: str) -> bool:
-    """Whether a run was killed before dnsmasq had restarted."""
+    """Return whether a run has started to change the file, but was killed before dnsmasq had restarted."""
     return bool(path) and os.path.lexists(_previous(path))
 
 

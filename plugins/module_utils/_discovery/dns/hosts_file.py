@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep a block of lines in a hosts file."""
+"""Manage a marked block of lines in a hosts file."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MODE = 0o644
 
 
 def with_block(text: str, name: str, lines: str) -> str:
-    """``text`` with ``lines`` as the block of ``name``, or without that block if ``lines`` is empty."""
+    """Return ``text`` with the block ``name`` replaced by ``lines``, or appended. Empty ``lines`` remove the block."""
     begin, end = (f"# {word} {name} of quorum.etcd" for word in ("BEGIN", "END"))
     block = f"{begin}\n{lines}\n{end}\n" if lines else ""
     after, count = re.subn(rf"(?ms)^{re.escape(begin)}\r?$.*?^{re.escape(end)}\r?(\n|\Z)", lambda _found: block, text)
@@ -30,7 +30,7 @@ def with_block(text: str, name: str, lines: str) -> str:
 
 
 def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -> tuple[str, str]:
-    """Update the block of ``name`` in the file, and keep all else byte for byte. Returns the content before and after.
+    """Update the block ``name`` in a file, and keep every other byte. Return the content before and after.
 
     :raises Refused: the file cannot be read or written.
     """
@@ -44,7 +44,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
 
 
 def _read(path: str) -> str:
-    """The file's text, which may be in any encoding; empty if there is none."""
+    """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing."""
     options: dict[str, t.Any] = {"encoding": "utf-8", "errors": "surrogateescape", "newline": ""}
     with changing(path, "read"), contextlib.suppress(FileNotFoundError), open(path, **options) as file:
         return str(file.read())
@@ -52,4 +52,5 @@ def _read(path: str) -> str:
 
 
 def _shown(text: str) -> str:
+    """Replace the bytes that are not valid UTF-8 with U+FFFD, so that the content can be displayed."""
     return text.encode(errors="surrogateescape").decode(errors="replace")

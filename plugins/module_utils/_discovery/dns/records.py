@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The data model for observed DNS records.
+"""Define the data model for observed DNS records.
 
-Host names have no trailing dot. Addresses are text in the format of ``ipaddress``.
+Host names have no trailing dot. Addresses are strings in the format of ``ipaddress``.
 """
 
 from __future__ import annotations
@@ -26,11 +26,13 @@ class SrvRecord:
 
 @dataclasses.dataclass(frozen=True)
 class ResolvedHost:
-    """The addresses of one name.
+    """The addresses of one host name.
 
-    ``dns`` are those from the resolvers, through ``aliases`` (CNAME records, in order). ``system`` are those that
-    programs on this machine get, including /etc/hosts; ``None`` if this was not checked. ``system_problem`` is the
-    reason if there are none.
+    :param dns: the addresses that the resolvers return.
+    :param aliases: the CNAME records that lead to these addresses, in order.
+    :param system: the addresses that the C library returns on this machine, which also reads /etc/hosts. ``None`` if
+        this was not checked.
+    :param system_problem: why the C library has returned no address.
     """
 
     name: str
@@ -42,13 +44,13 @@ class ResolvedHost:
 
     @property
     def used(self) -> tuple[str, ...]:
-        """The addresses that programs on this machine get, or if unknown those in DNS."""
+        """The addresses that the C library returns on this machine or, if that was not checked, the DNS addresses."""
         return self.dns if self.system is None else self.system
 
 
 @dataclasses.dataclass(frozen=True)
 class ObservedResolver:
-    """A resolver. ``answered``: it sent any answer. ``problem`` is a reason, or empty."""
+    """A queried resolver. ``answered`` is whether it sent any answer, and ``problem`` why a query failed."""
 
     address: str
     port: int
@@ -64,8 +66,8 @@ class ObservedResolver:
 class ObservedDomain:
     """A domain's records, from the first resolver that answered all queries.
 
-    ``differences`` has a sentence for each resolver with other records. ``in_order``: later resolvers are only used if
-    earlier ones do not answer, as for resolv.conf.
+    ``differences`` has a sentence for each resolver with different records. ``in_order`` means that a resolver is used
+    only if the earlier resolvers do not answer, as in resolv.conf.
     """
 
     domain: str
@@ -91,7 +93,7 @@ class Expected:
 
 
 def services(kind: str, service_name: str = "") -> dict[str, str]:
-    """The services of etcd's servers or clients by scheme, in the order in which etcd queries them.
+    """Return etcd's SRV service names by URL scheme, in the order in which etcd queries them.
 
     :param kind: ``server`` or ``client``.
     """

@@ -54,10 +54,10 @@ _BY_TEXT = (
     (r"(?i)dhclient-script", "dhclient"),
     (r"(?i)cloud-init", "cloud-init"),
 )
-# These write the file without a comment.
+# These programs write the file without an identifying comment, so they are recognized by their process.
 _BY_PROCESS = ("dhclient", "dhcpcd", "udhcpc")
 
-# These do not write to resolv.conf once it is a file instead of their link.
+# These programs stop writing resolv.conf once their symbolic link is replaced by a file.
 _RESPECTS_FILES = ("systemd-resolved", "resolvconf", "connman", "netconfig")
 # Advice for programs that are not configured automatically.
 _ADVICE = {
@@ -97,9 +97,11 @@ _BY_OWNER = {
 
 
 def owner_of(target: str, text: str, is_running: t.Callable[[str], bool]) -> str:
-    """The program that writes a resolv.conf with this text, or empty.
+    """Return the name of the program that generates a resolv.conf, or an empty string if none is recognized.
 
-    :param target: where it leads, if it is a link.
+    The program is recognized by the link target, by a comment in ``text``, or as a running DHCP client.
+
+    :param target: the target of the file, if it is a symbolic link.
     """
     for fragment, owner in _BY_TARGET:
         if fragment in f"/{target}":
@@ -111,9 +113,9 @@ def owner_of(target: str, text: str, is_running: t.Callable[[str], bool]) -> str
 
 
 def advice_for(owner: str, path: str, *, was_link: bool) -> list[str]:
-    """A warning if the user has to keep this program from rewriting resolv.conf.
+    """Return a list with a warning if the user must keep ``owner`` from rewriting resolv.conf, otherwise ``[]``.
 
-    :param was_link: the file was a link of the program.
+    :param was_link: the file was a symbolic link to a file of ``owner``.
     """
     if not owner or (was_link and owner in _RESPECTS_FILES):
         return []
@@ -124,17 +126,21 @@ def advice_for(owner: str, path: str, *, was_link: bool) -> list[str]:
 #
 # The host must always be able to resolve names. An update therefore takes these steps:
 #
-# 1. Check the new nameservers. 2. Write a marker: the update is unfinished. 3. Save the previous file. 4. Keep the
-# program that owns the file from overwriting it. 5. Write the file. 6. Check that the host resolves names. If it does
-# not, or a step has failed, roll back. 7. Remove the marker.
+# 1. Check the new nameservers.
+# 2. Write a marker that says that the update is unfinished.
+# 3. Save the previous file.
+# 4. Keep the program that owns the file from overwriting it.
+# 5. Write the file.
+# 6. Check that the host resolves names. If it does not, or a step has failed, roll back.
+# 7. Remove the marker.
 #
 # A run may be killed at any point. If the marker exists, the next run repeats all steps.
 
 PATH = "/etc/resolv.conf"
 PREVIOUS = "/etc/resolv.conf.previous"
-# The name of the first release for the previous file.
+# The name under which the collection's first release saved the previous file.
 FIRST_PREVIOUS = "/etc/resolv.conf.former"
-# The marker of an unfinished update. Contains the last managed file that was verified, or nothing if there was none.
+# The marker of an unfinished update. It contains the last verified managed file, or is empty if there was none.
 UNFINISHED = "/etc/resolv.conf.pending"
 
 # The nameservers of systemd-resolved.
@@ -146,7 +152,7 @@ class NoResolution(QuorumError):
 
 
 class Changed(t.NamedTuple):
-    """``before`` and ``after`` are texts of the file, ``warnings`` sentences."""
+    """The outcome of a change. ``before`` and ``after`` are the content of resolv.conf."""
 
     changed: bool
     before: str
@@ -157,9 +163,9 @@ class Changed(t.NamedTuple):
 class ResolvConf:
     """The host's resolv.conf.
 
-    :param run: runs ``systemctl``; raises ``OSError`` if there is none.
+    :param run: runs ``systemctl``, and raises ``OSError`` if it is not installed.
     :param resolver: creates a resolver for an address.
-    :param system: resolves names as programs on this machine do.
+    :param system: resolves names through the C library.
     :param label: sets the default SELinux context of a file.
     :param root: the root directory, for tests.
     """
@@ -183,12 +189,12 @@ class ResolvConf:
         self._unfinished = self._at(UNFINISHED)
 
     def observe(self) -> State:
-        """Observe the file. Sends no queries and changes nothing."""
+        """Return the state of resolv.conf and of the saved previous file, without queries or changes."""
         text = read_text(self._path)
         managed = is_managed(text)
         saved = self._saved_path()
         original = saved if managed else self._path
-        # If the previous file was removed or is a dangling link, the managed one has the same settings.
+        # If the previous file was removed or is a dangling link, the managed file has the same settings.
         previous = parse(read_text(original) or text)
         owner = owner_of(_target(original), read_text(original), self._is_running)
         unfinished = os.path.lexists(self._unfinished)
@@ -218,14 +224,16 @@ class ResolvConf:
         timeout: float = 5.0,
         check_mode: bool = False,
     ) -> Changed:
-        """Set these nameservers, followed by those of the previous file as a ``fallback``.
+        """Write a resolv.conf with these nameservers, and roll back if the host then fails to resolve ``verify_names``.
 
-        :param search: ``None`` keeps that of the previous file, as for ``options``, except ``trust-ad``.
-        :param verify_names: names that must resolve.
-        :param timeout: seconds for one query.
-        :raises InvalidInput: there is no nameserver, one is not an IP address, or a word is empty or contains spaces.
-        :raises Refused: all nameservers failed, or a file cannot be written; nothing was changed.
-        :raises NoResolution: this host could not resolve names with them; the previous file was restored.
+        :param search: the search domains. ``None`` keeps the domains of the previous file.
+        :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
+        :param fallback: append the nameservers of the previous file.
+        :param timeout: the timeout of one query, in seconds.
+        :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a search domain or option is
+            not a single word.
+        :raises Refused: all nameservers failed, or a file cannot be written. Nothing was changed.
+        :raises NoResolution: the host could not resolve names with the new file. The previous file was restored.
         :raises QuorumError: the previous file could not be restored.
         """
         _check_input(nameservers, [*(search or []), *(options or [])])
@@ -261,7 +269,10 @@ class ResolvConf:
     # steps
 
     def _apply(self, text: str, state: State, verify_names: t.Sequence[str], timeout: float) -> list[str]:
-        """Take the steps of an update, or roll back. Returns warnings."""
+        """Save the previous file, keep its owner from overwriting it, write ``text``, and verify name resolution.
+
+        Return warnings. If a step fails, roll back and raise the error.
+        """
         warnings: list[str] = []
         self._mark_unfinished(state)
         try:
@@ -290,6 +301,7 @@ class ResolvConf:
         return warnings
 
     def _restore(self, state: State, overrides: t.Sequence[Override]) -> None:
+        """Restore the previous file and remove the overrides, while the update is marked as unfinished."""
         self._mark_unfinished(state)
         try:
             if state.managed or state.unfinished:
@@ -303,9 +315,10 @@ class ResolvConf:
         self._remove(UNFINISHED)
 
     def _roll_back(self, state: State, reason: str) -> None:
-        """Restore the state before this run, or before the killed run that it continued.
+        """Restore the state before this run, or before the killed run that this run has continued.
 
-        :raises QuorumError: this failed. The next run will try again.
+        :param reason: why the update has failed, for the error message.
+        :raises QuorumError: the rollback has failed. The next run will try again.
         """
         try:
             if not state.verified:
@@ -321,15 +334,19 @@ class ResolvConf:
             ) from None
 
     def _mark_unfinished(self, state: State) -> None:
+        """Write the marker of an unfinished update, which contains the last verified managed file.
+
+        Also rename a previous file that the collection's first release has saved under another name.
+        """
         saved = self._saved_path()
-        if saved != self._previous:  # the name that the first release gave it
+        if saved != self._previous:
             with changing(FIRST_PREVIOUS, "renamed"):
                 os.replace(saved, self._previous)
         with changing(UNFINISHED, "written"):
             write_whole(self._unfinished, state.verified, 0o644)
 
     def _save_previous(self) -> None:
-        """Save the current file, which is not managed, as the previous one."""
+        """Save the current, unmanaged file or link as the previous file. If there is none, save a placeholder."""
         self._remove(PREVIOUS)
         with changing(PREVIOUS, "written"):
             if os.path.lexists(self._path):
@@ -338,7 +355,7 @@ class ResolvConf:
                 write_whole(self._previous, NO_PREVIOUS, 0o644)
 
     def _restore_previous(self) -> None:
-        """Restore the previous file, unless another program has already replaced the managed one."""
+        """Restore the previous file, unless another program has replaced the managed file. Remove the saved copy."""
         if self._is_managed():
             with changing(PATH, "restored"):
                 if _was_missing(read_text(self._previous)):
@@ -348,6 +365,7 @@ class ResolvConf:
         self._remove(PREVIOUS)
 
     def _replace_by_previous(self) -> None:
+        """Rename the previous file to resolv.conf, or copy its content if resolv.conf is a mount point."""
         try:
             os.replace(self._previous, self._path)
         except OSError as error:
@@ -356,28 +374,37 @@ class ResolvConf:
             write_over(self._path, read_bytes(self._previous))
 
     def _write(self, text: str) -> None:
+        """Replace resolv.conf with ``text``, and set its SELinux context."""
         with changing(PATH, "replaced"):
             write_mounted(self._path, text, 0o644)
             self._label(self._path)
 
     def _remove(self, path: str) -> None:
+        """Remove a file below the root directory, if it exists."""
         with changing(path, "removed"), contextlib.suppress(FileNotFoundError):
             os.unlink(self._at(path))
 
     # the owner
 
     def _override_for(self, owner: str) -> Override | None:
-        """The configuration that keeps this program from rewriting resolv.conf; ``None`` if it is not installed."""
+        """Return the configuration file that keeps ``owner`` from rewriting resolv.conf.
+
+        Return ``None`` if the collection has no such file for this program, or if the program is not installed.
+        """
         override = _BY_OWNER.get(owner)
         installed = override is not None and os.path.isdir(os.path.dirname(self._at(override.path)))
         return override if installed else None
 
     def _is_stopped(self, owner: str) -> bool:
+        """Return whether the override for ``owner`` is in place, or no override applies to it."""
         override = self._override_for(owner)
         return override is None or read_text(self._at(override.path)) == override.text
 
     def _stop_owner(self, owner: str) -> list[str]:
-        """Keep the owner from overwriting the file. Returns a warning if the user must do this."""
+        """Install the override that keeps ``owner`` from rewriting resolv.conf, and reload the program.
+
+        Return a warning if the user must configure the program, or if the reload has failed.
+        """
         override = self._override_for(owner)
         if override is None:
             return advice_for(owner, PATH, was_link=os.path.islink(self._previous))
@@ -388,17 +415,22 @@ class ResolvConf:
         return [f"{owner} did not load {override.path} (`{' '.join(override.reload)}` failed)."]
 
     def _active_overrides(self, owner: str) -> list[Override]:
-        """Those that exist, and after an interrupted update also the owner's, which may not have reloaded yet."""
+        """Return the overrides that are installed.
+
+        After an interrupted update, include the owner's override even if it is missing, because the owner may not have
+        been reloaded yet.
+        """
         own = self._override_for(owner) if os.path.lexists(self._unfinished) else None
         return [override for override in OVERRIDES if override is own or os.path.exists(self._at(override.path))]
 
     def _remove_overrides(self, overrides: t.Sequence[Override]) -> None:
+        """Remove the override files, and reload their programs."""
         for override in overrides:
             self._remove(override.path)
             self._reload(override)
 
     def _reload(self, override: Override) -> bool:
-        """Reload the program, if it needs that. Returns whether this succeeded."""
+        """Reload the program that reads the override. Return true if that succeeds or no reload is needed."""
         try:
             return not override.reload or self._run(list(override.reload))[0] == 0
         except OSError:
@@ -407,9 +439,9 @@ class ResolvConf:
     # files
 
     def _upstream(self, previous: Content, text: str) -> tuple[str, ...]:
-        """The nameservers on other hosts, including those behind systemd-resolved's stub.
+        """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub.
 
-        If systemd-resolved no longer has any, those of the current file are used.
+        If systemd-resolved no longer has any nameservers, use the nameservers in ``text``, the current file.
         """
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
@@ -417,22 +449,28 @@ class ResolvConf:
         return tuple(dict.fromkeys(filter(_is_elsewhere, addresses)))
 
     def _locked(self, check_mode: bool) -> t.ContextManager[None]:
-        """Lock the file: several hosts of an inventory may be the same machine."""
+        """Return a lock for changes, or a no-op in check mode. Several inventory hosts may be the same machine."""
         return contextlib.nullcontext() if check_mode else directory_lock(os.path.dirname(self._path))
 
     def _at(self, path: str) -> str:
+        """Return an absolute path relocated below the root directory, which tests replace."""
         return os.path.join(self._root, path.lstrip("/"))
 
     def _is_managed(self) -> bool:
+        """Return whether the collection has written the current resolv.conf."""
         return is_managed(read_text(self._path))
 
     def _saved_path(self) -> str:
-        """The path of the previous file. The present release may have saved the first one's managed file as such."""
+        """Return the path of the saved original file, which the collection's first release named differently.
+
+        The old name also applies if a later release has saved the first release's managed file as the previous file.
+        """
         first = self._at(FIRST_PREVIOUS)
         by_first = any(read_text(path).startswith(FIRST_MARK) for path in (self._path, self._previous))
         return first if by_first and os.path.lexists(first) else self._previous
 
     def _kind(self) -> str:
+        """Return what resolv.conf is: ``link``, ``missing``, ``mount`` or ``file``."""
         if os.path.islink(self._path):
             return "link"
         if not os.path.exists(self._path):
@@ -441,12 +479,13 @@ class ResolvConf:
         return "mount" if any(len(words) > 1 and words[1] == PATH for words in mounts) else "file"
 
     def _is_running(self, name: str) -> bool:
+        """Return whether a process with this command name is running."""
         proc = self._at("/proc")
         return any(read_text(os.path.join(proc, str(pid), "comm")).strip() == name for pid in every(root=proc))
 
 
 def resolv_conf_of(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
-    """The resolv.conf of the host on which the module runs."""
+    """Create a ``ResolvConf`` for the host on which the module runs."""
     return ResolvConf(
         functools.partial(module.run_command, handle_exceptions=False),
         Resolver,
@@ -456,7 +495,10 @@ def resolv_conf_of(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
 
 
 def _check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
-    """:raises InvalidInput: see :meth:`ResolvConf.manage`."""
+    """Validate the nameservers, and the search domains and options in ``words``.
+
+    :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a word is empty or has spaces.
+    """
     if not nameservers:
         raise InvalidInput("nameservers is empty.", remedy="Set at least one, or use state: absent.")
     for address in nameservers:
@@ -468,12 +510,15 @@ def _check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
 
 
 def _target(path: str) -> str:
-    """Where a link leads; empty if it is none."""
+    """Return the target of a symbolic link, or an empty string if the path is not a link."""
     return os.readlink(path) if os.path.islink(path) else ""
 
 
 def _previous_text(path: str) -> str | None:
-    """The text of a saved previous file: empty if there was none, ``None`` if nothing usable is saved."""
+    """Return the content of the saved previous file.
+
+    The result is an empty string if the host had no resolv.conf, and ``None`` if nothing usable is saved.
+    """
     text = read_text(path)
     if not os.path.lexists(path) or is_managed(text):
         return None
@@ -481,11 +526,11 @@ def _previous_text(path: str) -> str | None:
 
 
 def _was_missing(previous_text: str) -> bool:
-    """Whether there was no resolv.conf, from what was saved."""
+    """Return whether the saved previous file is the placeholder for a host that had no resolv.conf."""
     return previous_text in (NO_PREVIOUS, FIRST_NO_PREVIOUS)
 
 
 def _is_elsewhere(address: str) -> bool:
-    """Whether it is the address of another machine."""
+    """Return whether the string is an IP address other than a loopback address."""
     ip = ip_of(address.partition("%")[0])
     return ip is not None and not ip.is_loopback

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The text of a resolv.conf, as it is and as it is to be. Pure."""
+"""Parse a resolv.conf, and render its desired content. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -11,12 +11,13 @@ import re
 import typing as t
 
 MARK = "# Managed by Ansible (quorum.etcd). The previous file is resolv.conf.previous."
-# In place of the previous file if there was none.
+# Saved instead of the previous file if the host had no resolv.conf.
 NO_PREVIOUS = "# Managed by Ansible (quorum.etcd). There was no resolv.conf before.\n"
 # Written by the first release, which saved the previous file as resolv.conf.former.
 FIRST_MARK = "# Kept by Ansible (quorum.etcd). The file "
 FIRST_NO_PREVIOUS = "# Kept by Ansible (quorum.etcd). There was no resolv.conf before.\n"
-# The nameservers of a replaced stub. systemd-resolved reads the managed file, too, and then adds its nameservers.
+# Records the nameservers behind a replaced stub. They cannot be read from systemd-resolved later, because it reads the
+# managed file too, and adds that file's nameservers to its own.
 _STUB_NAMESERVERS = "# Nameservers of systemd-resolved: "
 
 
@@ -29,7 +30,7 @@ class Content(t.NamedTuple):
 
 
 def is_managed(text: str) -> bool:
-    """Whether this collection has written the file."""
+    """Return whether the collection has written the resolv.conf with this content."""
     return text.startswith((MARK, FIRST_MARK))
 
 
@@ -52,7 +53,7 @@ def parse(text: str) -> Content:
 
 
 def render(content: Content, stub_nameservers: t.Sequence[str] = ()) -> str:
-    """Render a managed resolv.conf. ``stub_nameservers`` are those of a replaced stub."""
+    """Render a managed resolv.conf. The nameservers behind a replaced systemd-resolved stub go into a comment."""
     lines = [MARK, *([_STUB_NAMESERVERS + " ".join(stub_nameservers)] if stub_nameservers else [])]
     if content.search:
         lines.append(f"search {' '.join(content.search)}")
@@ -63,31 +64,35 @@ def render(content: Content, stub_nameservers: t.Sequence[str] = ()) -> str:
 
 
 def stub_nameservers(text: str) -> tuple[str, ...]:
-    """The nameservers of the stub that a managed file has replaced, if any."""
+    """Return the nameservers behind the replaced systemd-resolved stub, from the comment in a managed file."""
     match = re.search(rf"(?m)^{_STUB_NAMESERVERS}(.+)$", text)
     return tuple(match.group(1).split()) if match else ()
 
 
-# --- What resolv.conf is to have, from its observed state ---
+# --- Derive the desired content from the observed state ---
 
 # The addresses of systemd-resolved's stub.
 STUBS = ("127.0.0.53", "127.0.0.54")
-# Trusts the nameserver's DNSSEC validation, which is only safe for one on this host.
+# This option trusts the nameserver's DNSSEC validation, which is only safe for a nameserver on this host.
 _TRUST_OPTION = "trust-ad"
 
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """The observed resolv.conf.
+    """The observed state of resolv.conf.
 
-    ``kind`` is ``file``, ``link``, ``mount`` (by a container engine) or ``missing``. ``managed``: this collection has
-    written it. Then ``owner`` (the program that writes it, or empty), ``previous`` (its settings) and ``upstream`` (its
-    nameservers on other hosts) are those of the previous file; else, or if that is missing, of this file.
+    ``owner``, ``previous`` and ``upstream`` describe the original file: the saved previous file if resolv.conf is
+    managed, otherwise resolv.conf itself. If the saved file is missing, its settings are taken from the managed file.
 
-    ``previous_text`` is that of the saved file: empty if there was no file, ``None`` if it is not saved.
-    ``unfinished``: an update was interrupted. ``verified`` is the managed file that a rollback restores; if it is
-    empty, that restores the previous file. ``owner_stopped``: the owner does not overwrite the file, as far as this
-    collection can configure that.
+    :param kind: ``file``, ``link``, ``mount`` (by a container engine) or ``missing``.
+    :param owner: the program that writes the original file, or an empty string.
+    :param managed: whether the collection has written resolv.conf.
+    :param previous: the settings of the original file.
+    :param upstream: the original file's nameservers on other hosts.
+    :param previous_text: the content of the saved file. Empty if the host had no file, and ``None`` if none is saved.
+    :param unfinished: whether an update was interrupted.
+    :param verified: the managed content that a rollback restores. If it is empty, a rollback restores the saved file.
+    :param owner_stopped: whether the owner is kept from overwriting the file, as far as the collection can do that.
     """
 
     kind: str
@@ -105,7 +110,7 @@ class State:
 
     @property
     def is_settled(self) -> bool:
-        """Whether only the text may have to change. After an interrupted update, all steps are repeated."""
+        """Whether the file is fully managed, so that at most its content must change. False after an interruption."""
         return self.managed and self.owner_stopped and not self.unfinished
 
 
@@ -117,7 +122,7 @@ def desired_text(
     *,
     fallback: bool,
 ) -> str:
-    """The managed file with these settings. See :meth:`ResolvConf.manage`."""
+    """Return the content of the managed resolv.conf. See :meth:`ResolvConf.manage` for the parameters."""
     content = Content(
         tuple(dict.fromkeys([*nameservers, *(state.upstream if fallback else ())])),
         state.previous.search if search is None else tuple(search),

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Query resolvers for the records of a domain with dnspython, and this machine for addresses.
+"""Query resolvers for etcd's DNS records with dnspython, and resolve names through the C library.
 
-``timeout`` seconds apply to all queries of a resolver together, and to those of the machine.
+When a domain is observed, ``timeout`` limits all queries to one resolver together, and separately the lookups through
+the C library.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ else:
 
 RESOLV_CONF = "/etc/resolv.conf"
 _SYSTEM_PYTHONS = ("/usr/libexec/platform-python", "/usr/bin/python3")
-# Seconds until a query is sent again, as packets may be lost.
+# A query is sent again after this time, because UDP packets may be lost.
 _TRY = 1.0
 _MOST_ALIASES = 8
 _LARGEST_PACKET = 65535
@@ -48,7 +49,10 @@ Rows = t.Tuple[t.Tuple[t.Any, ...], ...]
 
 
 def use_dnspython() -> None:
-    """Run this module again with the system's Python, if only that one has dnspython: its package is for no other."""
+    """Respawn the module with the system's Python if that interpreter has dnspython and the current Python does not.
+
+    The distribution's dnspython package is installed only for the system's Python.
+    """
     if HAS_DNSPYTHON or has_respawned():
         return
     # Modules need Python 3.8, which is the first with importlib.metadata.
@@ -58,7 +62,7 @@ def use_dnspython() -> None:
 
 
 class DnsProblem(QuorumError):
-    """A resolver returned no valid answer. The message is a reason without a full stop."""
+    """A resolver returned no valid answer. The message is a clause without a full stop."""
 
     def __init__(self, message: str, *, answered: bool) -> None:
         super().__init__(message)
@@ -66,7 +70,11 @@ class DnsProblem(QuorumError):
 
 
 class Answer(t.NamedTuple):
-    """``rows`` are (priority, weight, port, target) for SRV, else (address,); ``ttl`` is in seconds."""
+    """The records for one query.
+
+    A row is ``(priority, weight, port, target)`` for SRV, otherwise ``(address,)``. ``ttl`` is in seconds. ``aliases``
+    are the CNAME targets that were followed.
+    """
 
     rows: Rows = ()
     ttl: int | None = None
@@ -77,7 +85,10 @@ class Resolver:
     """A resolver at an IP address, queried over UDP, and over TCP for large answers."""
 
     def __init__(self, address: str, port: int = 53) -> None:
-        """:raises InvalidInput: dnspython is not installed."""
+        """Create a resolver without sending a query.
+
+        :raises InvalidInput: dnspython is not installed.
+        """
         if not HAS_DNSPYTHON:
             raise InvalidInput(
                 "dnspython is not installed for the Python on this host.",
@@ -89,10 +100,10 @@ class Resolver:
         self.port = port
 
     def ask(self, name: str, kind: str, timeout: float) -> Answer:
-        """Query the records of an absolute name. The answer is empty if there are none.
+        """Query the records of an absolute name. The answer has no rows if there are no such records.
 
-        :param kind: ``SRV``, ``A``, ``AAAA``, or another type, whose rows are (text,).
-        :raises DnsProblem: there is no valid answer.
+        :param kind: ``SRV``, ``A``, ``AAAA``, or another record type, whose rows are ``(text,)``.
+        :raises DnsProblem: the resolver has returned no valid answer.
         """
         try:
             return self._ask(name, kind, timeout)
@@ -106,6 +117,7 @@ class Resolver:
             raise DnsProblem(error.strerror or str(error), answered=False) from None
 
     def _ask(self, name: str, kind: str, timeout: float) -> Answer:
+        """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``."""
         question = dns.message.make_query(name, kind)
         message = self._exchange(question, timeout)
         code = message.rcode()
@@ -130,6 +142,7 @@ class Resolver:
         return Answer(aliases=tuple(aliases))
 
     def _exchange(self, question: dns.message.Message, timeout: float) -> dns.message.Message:
+        """Send a query over UDP every second until there is a response. Repeat it over TCP if that is truncated."""
         deadline = time.monotonic() + timeout
         with self._socket() as sock:
             while True:
@@ -146,7 +159,7 @@ class Resolver:
         return message
 
     def _socket(self) -> socket.socket:
-        """A connected socket, which reports an error if the port is closed."""
+        """Return a UDP socket that is connected to the resolver, so that a closed port causes an error."""
         family, kind, protocol, _name, address = socket.getaddrinfo(
             self.address, self.port, type=socket.SOCK_DGRAM, flags=socket.AI_NUMERICHOST
         )[0]
@@ -160,7 +173,10 @@ class Resolver:
 
 
 def _exchange_packets(question: dns.message.Message, sock: socket.socket, timeout: float) -> dns.message.Message:
-    """Like ``dns.query.udp``, which cannot use a connected socket before dnspython 2.0."""
+    """Send one query over a connected UDP socket, and return the response.
+
+    This replaces ``dns.query.udp``, which cannot use a connected socket before dnspython 2.0.
+    """
     sock.settimeout(timeout)
     sock.send(question.to_wire())
     message = dns.message.from_wire(sock.recv(_LARGEST_PACKET))
@@ -170,6 +186,7 @@ def _exchange_packets(question: dns.message.Message, sock: socket.socket, timeou
 
 
 def _row(rdata: t.Any) -> tuple[t.Any, ...]:
+    """Convert a record to ``(priority, weight, port, target)`` for SRV, otherwise to ``(address or text,)``."""
     if rdata.rdtype == dns.rdatatype.SRV:
         return (rdata.priority, rdata.weight, rdata.port, _host(rdata.target))
     if rdata.rdtype in (dns.rdatatype.A, dns.rdatatype.AAAA):
@@ -178,11 +195,12 @@ def _row(rdata: t.Any) -> tuple[t.Any, ...]:
 
 
 def _host(name: dns.name.Name) -> str:
+    """Format a DNS name without its trailing dot. The root stays a dot."""
     return name.to_text(omit_final_dot=name != dns.name.root)
 
 
 def nameservers(path: str = RESOLV_CONF) -> tuple[str, ...]:
-    """The nameservers in a resolv.conf, in order."""
+    """Return the nameservers in a resolv.conf, in order."""
     return parse(read_text(path)).nameservers
 
 
@@ -195,10 +213,12 @@ def observe(
     system: t.Callable[[t.Sequence[str], float], t.Mapping[str, SystemAnswer]] | None,
     in_order: bool = False,
 ) -> ObservedDomain:
-    """Query all resolvers in parallel for etcd's records in a domain.
+    """Query all resolvers in parallel for etcd's SRV and address records in a domain.
 
-    :param system: resolves names as programs on this machine do (see ``system_addresses``); ``None`` to skip this.
-    :param in_order: the resolvers are those of this machine, each a fallback for the previous ones.
+    Return the records of the first resolver that answered every query, and how the other resolvers differ.
+
+    :param system: resolves names through the C library (see ``system_addresses``). ``None`` skips these lookups.
+    :param in_order: the resolvers come from this machine's resolv.conf, so each is a fallback for the earlier ones.
     """
     domain = domain.rstrip(".")
     views = in_parallel(lambda resolver: _View(resolver, timeout).take(domain, service_name), resolvers)
@@ -234,9 +254,11 @@ class _View:
 
     @property
     def resolver(self) -> ObservedResolver:
+        """The resolver's address and the outcome of its queries."""
         return ObservedResolver(self._questions.address, self._questions.port, self.answered, self.problem)
 
     def take(self, domain: str, service_name: str) -> _View:
+        """Query etcd's SRV records and the addresses of their targets, store them, and return ``self``."""
         for kind in ("server", "client"):
             for service in services(kind, service_name).values():
                 answer = self._ask(f"_{service}._tcp.{domain}.", "SRV")
@@ -259,7 +281,10 @@ class _View:
         return self
 
     def _ask(self, name: str, kind: str) -> Answer:
-        """Send a query. On failure, set ``problem`` and return an empty answer. Skipped once the resolver is silent."""
+        """Send a query. On failure, set ``problem`` and return an empty answer.
+
+        No query is sent after the timeout, or after a failure if the resolver has never answered.
+        """
         silent = self.problem and not self.answered
         remaining = self._limit - time.monotonic()
         if silent or remaining <= 0:
@@ -275,10 +300,12 @@ class _View:
         return answer
 
     def facts(self) -> set[str]:
+        """Return a short description of each SRV and address record, for comparing resolvers."""
         facts = {f"{record.target}:{record.port} in _{record.service}" for record in self.records}
         return facts | {f"{host.name} is {address}" for host in self.hosts for address in host.dns}
 
     def difference(self, other: _View) -> str:
+        """Return a sentence that lists the records that the other resolver lacks or has in addition."""
         own, others = self.facts(), other.facts()
         parts = [f"lacks {', '.join(sorted(own - others))}"] if own - others else []
         parts += [f"has {', '.join(sorted(others - own))}"] if others - own else []
@@ -286,20 +313,21 @@ class _View:
 
 
 class SystemAnswer(t.NamedTuple):
-    """The addresses that programs on this machine get for a name, or a reason."""
+    """The addresses that the C library returns for a name, or the ``problem`` if the lookup has failed."""
 
     addresses: tuple[str, ...] = ()
     problem: str = ""
 
 
 def _with_system(host: ResolvedHost, answer: SystemAnswer) -> ResolvedHost:
+    """Return a copy of ``host`` with the addresses or the error from the C library."""
     return ResolvedHost(host.name, host.dns, host.ttl, host.aliases, answer.addresses, answer.problem)
 
 
 def system_addresses(names: t.Sequence[str], timeout: float) -> t.Mapping[str, SystemAnswer]:
-    """Resolve names in parallel through the C library, as programs on this machine do.
+    """Resolve names in parallel through the C library, and return the answer for each name.
 
-    Returns after ``timeout`` seconds even if the C library takes longer.
+    Return after ``timeout`` seconds even if the C library takes longer.
     """
     answers = {name: started(functools.partial(_system_addresses, name)) for name in names}
     concurrent.futures.wait(answers.values(), timeout)
@@ -308,6 +336,7 @@ def system_addresses(names: t.Sequence[str], timeout: float) -> t.Mapping[str, S
 
 
 def _system_addresses(name: str) -> SystemAnswer:
+    """Resolve one name with ``getaddrinfo``, and return its sorted addresses (IPv4 first) or the error."""
     try:
         rows = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
     except (OSError, UnicodeError) as error:
@@ -328,12 +357,12 @@ def check_nameservers(
     verify_names: t.Sequence[str],
     timeout: float,
 ) -> list[str]:
-    """Check whether the host can use these nameservers. Returns warnings for those that fail, unless all do.
+    """Check that the host can use these nameservers, and return a warning for each nameserver that fails.
 
-    They must have addresses for ``verify_names``. If the host can resolve public names now, through its ``current``
-    nameservers, they must be able to, too, which is checked with the root's name servers.
+    A nameserver must have addresses for ``verify_names``. If the host's ``current`` nameservers resolve public names,
+    it must resolve them too, which is checked by querying the NS records of the root zone.
 
-    :raises Refused: all failed.
+    :raises Refused: all nameservers have failed.
     """
     public = any(not _fault(resolver_of(address), (), True, timeout) for address in current[:3])
     faults = {address: _fault(resolver_of(address), verify_names, public, timeout) for address in nameservers}
@@ -347,7 +376,10 @@ def check_nameservers(
 
 
 def _fault(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
-    """Why a nameserver is not usable; empty if it is."""
+    """Return why a nameserver is unusable, or an empty string if it is usable.
+
+    The nameserver must answer, resolve ``names`` and, if ``public`` is true, resolve public names.
+    """
     try:
         for name in names:
             absolute = f"{name.rstrip('.')}."

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Evaluate a domain's SRV records as etcd does, and compare them with the expected ones.
+"""Evaluate a domain's SRV records as etcd does, and compare them with the expected records.
 
-The rules are those of etcd's ``client/pkg/srv``, the same in 3.4 to 3.7. It queries the https and the http service and
-combines the results. Targets that do not resolve are silently ignored. A member finds itself by its advertised URL:
-that and each target are resolved, and the first address (IPv4 before IPv6) and the port are compared. The resulting
-peer URL has the name in the record, not the advertised one.
+The rules come from etcd's ``client/pkg/srv``, and are the same in 3.4 to 3.7. etcd queries the https and the http
+service and combines the results. It silently ignores targets that do not resolve. To find its own record, a member
+resolves its advertised URL and each target, and compares the first address (IPv4 before IPv6) and the port. The
+resulting peer URL has the host name from the record, not the advertised host name.
 """
 
 from __future__ import annotations
@@ -34,27 +34,27 @@ class ResolvedRecord:
 
     @property
     def socket(self) -> tuple[str, int]:
-        """The address and port that etcd compares. The address is empty if there is none."""
+        """The IP address and port that etcd compares. The address is empty if the target does not resolve."""
         return first(self.host.used), self.record.port
 
 
 @dataclasses.dataclass(frozen=True)
 class AdvertisedHost:
-    """The host's own member. ``url`` is its advertised peer URL, ``addresses`` are those to which it resolves here."""
+    """The advertised peer URL of this host's member, and the addresses to which it resolves on this host."""
 
     url: str
     addresses: tuple[str, ...]
 
 
 def first(addresses: t.Sequence[str]) -> str:
-    """The address that etcd uses if there are several; empty if there is none."""
+    """Return the address that etcd uses: the first IPv4 address, else the first address, else an empty string."""
     return next((address for address in addresses if ":" not in address), next(iter(addresses), ""))
 
 
 def split_url(url: str) -> tuple[str, str, int]:
-    """Scheme, host and port of a peer URL.
+    """Return the scheme, host and port of a peer URL.
 
-    :raises InvalidInput: it is not valid.
+    :raises InvalidInput: the URL is not a valid http or https URL with a port.
     """
     parts = http_parts(url)
     if parts is None or not parts.hostname or parts.port is None:
@@ -63,20 +63,21 @@ def split_url(url: str) -> tuple[str, str, int]:
 
 
 def same_addresses(addresses: t.Iterable[str], others: t.Iterable[str]) -> bool:
-    """Whether both are the same set, regardless of notation."""
+    """Return whether two collections contain the same addresses, regardless of order and notation."""
     return {_plain(address) for address in addresses} == {_plain(address) for address in others}
 
 
 def _plain(address: str) -> str:
+    """Normalize the notation of an IP address. Return any other string unchanged."""
     return str(ip_of(address) or address)
 
 
 class Verdict:
-    """What is wrong with the records, also compared with the expected ones, if any.
+    """The result of checking a domain's records, including a comparison with the expected members, if any.
 
-    ``peer_urls`` are those that etcd would find on this host at present. ``missing`` and ``wrong_addresses`` are names
-    of members, ``unresolved`` are host names, ``wrong_port``, ``wrong_scheme`` and ``surplus`` are URLs. ``problems``
-    and ``notes`` are sentences; notes do not affect ``ok``.
+    ``peer_urls`` are the URLs that etcd would currently find on this host. ``missing`` and ``wrong_addresses`` contain
+    member names, ``unresolved`` host names, and ``wrong_port``, ``wrong_scheme`` and ``surplus`` URLs. ``problems`` and
+    ``notes`` contain sentences. Only problems make ``ok`` false.
     """
 
     def __init__(
@@ -105,6 +106,7 @@ class Verdict:
         self.ok = not self.problems
 
     def _of_kind(self, kind: str) -> tuple[ResolvedRecord, ...]:
+        """Return the ``server`` or ``client`` records, each with its scheme and its target's addresses."""
         schemes = {service: scheme for scheme, service in services(kind, self._observed.service_name).items()}
         return tuple(
             ResolvedRecord(record, schemes[record.service], self._host(record.target))
@@ -113,12 +115,15 @@ class Verdict:
         )
 
     def _host(self, name: str) -> ResolvedHost:
+        """Return the observed addresses of a host name, ignoring case. An unknown name has no addresses."""
         return self._hosts.get(name.lower(), ResolvedHost(name))
 
     def _name(self, service: str) -> str:
+        """Return the DNS name of a service's SRV records, ``_SERVICE._tcp.DOMAIN``."""
         return f"_{service}._tcp.{self._observed.domain}"
 
     def _check_resolvers(self) -> None:
+        """Record problems and notes for resolvers that are missing, do not answer, or have different records."""
         resolvers = self._observed.resolvers
         if not resolvers:
             self.problems.append("There is no resolver in /etc/resolv.conf.")
@@ -138,6 +143,7 @@ class Verdict:
             self.problems.extend(self._observed.differences)
 
     def _check_records(self, expected: t.Sequence[Expected]) -> None:
+        """Record problems if server records are missing, mix http and https, or differ from the expected members."""
         if not any(resolver.answered for resolver in self._observed.resolvers):
             return
         if not self.servers:
@@ -160,7 +166,10 @@ class Verdict:
     def _compare(
         self, kind: str, records: t.Sequence[ResolvedRecord], expected: t.Sequence[tuple[Expected, str, int]]
     ) -> None:
-        """Match records and expected members. Several members may share a host."""
+        """Match records with the expected members, and record each missing, wrong or surplus record as a problem.
+
+        ``expected`` has each member with its scheme and port. Several members may share a host.
+        """
         if not expected:
             return
         names = services(kind, self._observed.service_name)
@@ -194,13 +203,17 @@ class Verdict:
 
     @staticmethod
     def _nearest(spare: t.Sequence[ResolvedRecord], host: str, scheme: str, port: int) -> ResolvedRecord | None:
-        """The most similar record for the member's host: preferably with the same port, then with the same scheme."""
+        """Return the unmatched record for ``host`` that fits best, or ``None`` if the host has no unmatched record.
+
+        A record with the same port is preferred, then a record with the same scheme.
+        """
         of_host = [resolved for resolved in spare if resolved.record.target.lower() == host.lower()]
         return min(
             of_host, key=lambda resolved: (resolved.record.port != port, resolved.scheme != scheme), default=None
         )
 
     def _wrong(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
+        """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies."""
         name = self._name(resolved.record.service)
         if resolved.record.port != port:
             self.wrong_port.append(resolved.url)
@@ -212,6 +225,7 @@ class Verdict:
             )
 
     def _check_hosts(self, expected: t.Sequence[Expected], own_host: str) -> None:
+        """Record problems for targets that do not resolve, have unexpected addresses, or share an address and port."""
         targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))
         for target in targets:
             self._addresses(self._host(target))
@@ -221,7 +235,7 @@ class Verdict:
                 continue
             found, where = host.used, "" if same_addresses(host.used, host.dns) else " on this host"
             if peer.host.lower() == own_host.lower() and all(map(is_loopback, host.used)):
-                # Debian maps the own name to 127.0.1.1 in /etc/hosts, with which a member still finds itself.
+                # Debian maps the host's own name to 127.0.1.1 in /etc/hosts. A member still finds its record then.
                 found, where = host.dns, " in DNS"
             if found and not same_addresses(found, peer.addresses):
                 self.wrong_addresses.append(peer.name)
@@ -239,6 +253,10 @@ class Verdict:
                 )
 
     def _addresses(self, host: ResolvedHost) -> None:
+        """Record a problem if a target has no address.
+
+        Add notes if it resolves differently on this host than in DNS, is an alias, or has several addresses.
+        """
         if not host.used:
             self.unresolved.append(host.name)
         serves = any(resolved.host == host for resolved in self.servers)
@@ -271,7 +289,10 @@ class Verdict:
             )
 
     def _check_own_url(self, own: AdvertisedHost) -> str:
-        """The peer URL that etcd would use for this host. Empty, with a problem, if it would not find itself."""
+        """Return the peer URL that etcd would derive for this host from the records.
+
+        If the member would not find its own record, return an empty string and record the problem.
+        """
         scheme, host, port = split_url(own.url)
         if not own.addresses:
             self.problems.append(f"{host}, from this host's advertised URL {own.url}, does not resolve on this host.")
@@ -298,4 +319,5 @@ class Verdict:
 
 
 def _list(names: t.Iterable[str]) -> str:
+    """Join strings with commas."""
     return ", ".join(names)

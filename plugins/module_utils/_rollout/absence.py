@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A server leaves for the reboot of its machine, and comes back.
+"""Drain a server before its machine reboots, and return it to service afterwards.
 
-It stops under the cluster's lock, and only while all other members are healthy. The lock ends then. What keeps the next
-machine waiting is that this member is down, however long that takes.
+The server stops under the cluster lock, and only while all other voters are healthy. The lock is then released. The
+next machine still has to wait, because this member is down, however long the reboot takes.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
 
-_BOOTS = ("initializing", "starting")  # of systemd: more may be mounted
+_BOOTS = ("initializing", "starting")  # systemd's states during the boot, when file systems may still be mounted later
 _PAUSE = 0.5
 
 
 def change_absence(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
-    """Bring the server into the state ``away`` or ``back``, according to the options of the module ``server``."""
+    """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
     request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
@@ -35,10 +35,11 @@ def change_absence(context: Context, options: t.Mapping[str, t.Any], *, check_mo
 
 
 class Absence:
-    """Of one server. ``request`` has its limits, and the client URLs of others in ``peers``.
+    """The drain of one server, and its return to service.
 
-    ``member_id`` is its member before it left, for a server that something else has set up: nothing on the host tells
-    after the reboot that it was one.
+    ``request`` has the timeouts, and the client URLs of the other members in ``peers``. For an unmanaged server,
+    ``request.member_id`` is its member ID before the drain: after the reboot, nothing else on the host shows that the
+    server was a member.
     """
 
     def __init__(self, context: Context, request: UpdateRequest, *, check_mode: bool = False) -> None:
@@ -49,9 +50,11 @@ class Absence:
         self._servers = Servers(context)
 
     def begin(self) -> UpdateResult:
-        """Stop the server, and keep other runs from starting it. Can be repeated.
+        """Pass the quorum gate, stop the server, and mark it as drained so that other runs do not start it.
 
-        :raises Refused: another member is not healthy, or changes now, or something else would start the server again.
+        The call can be repeated. It does nothing on a host that has neither a running server nor data.
+
+        :raises Refused: another member is unhealthy or being changed, or a supervisor would start the server again.
         """
         context, request = self._context, self._request
         service = context.service.observed()
@@ -65,7 +68,8 @@ class Absence:
         data = context.data(request.data_dir, request.wal_dir)
         self._result.member_id = data.member_id
         if process is None and not data.initialised:
-            return self._result  # a proxy, a host that is yet to join, or a member whose disk may be back afterwards
+            # A proxy, a host that has not joined yet, or a member whose disk may be mounted again after the reboot.
+            return self._result
         stops = [f"stop {service.name}"] if process is not None else []
         if self._check_mode:
             self._result.actions += stops
@@ -76,7 +80,8 @@ class Absence:
             set_away(service.name, True)
             gate.confirm()
             if service.state == "deactivating":
-                return self._result  # its unit runs this, and stops it then, while the lock lasts
+                # The unit has called this code while stopping, and stops the server next, before the lock expires.
+                return self._result
             context.service.stop()
             self._result.actions += stops
         except Exception:
@@ -88,11 +93,13 @@ class Absence:
         return self._result
 
     def end(self, former_boot: str = "") -> UpdateResult:
-        """Start the server unless it runs, and wait until it is healthy.
+        """Remove the drain marker, start the server unless it is running, and wait until it is healthy.
 
-        :param former_boot: the boot ID that the machine must not have any more.
-        :raises Refused: it has not rebooted. Nothing was changed.
-        :raises ServerFailed: its data is missing, or the server did not become healthy.
+        Nothing is started on a host that has never been a member.
+
+        :param former_boot: the boot ID before the reboot. If it is given, the current boot ID must differ.
+        :raises Refused: the machine has not rebooted. Nothing was changed.
+        :raises ServerFailed: the member's data is missing, or the server did not become healthy.
         """
         context, request = self._context, self._request
         if former_boot and boot_id() == former_boot:
@@ -126,23 +133,25 @@ class Absence:
         return self._result
 
     def _has_formed(self) -> bool:
-        """Whether the files on the host are those of a member that has had data."""
+        """Return whether the configuration files show that this member has completed its first start."""
         return self._context.files.environment() is not None and self._context.files.read(BOOTSTRAP) is None
 
     def _data(self) -> ObservedData:
-        """The data. While the machine boots, that of a member may not be mounted yet."""
+        """Observe the data directory. If a member's data is missing while the machine boots, wait for its mount."""
         context, request = self._context, self._request
         waiting = Waiting("the mount of the data", context.clock.monotonic(), request.start_timeout)
         while True:
             data = context.data(request.data_dir, request.wal_dir)
             if data.initialised or not self._has_formed() or waiting.is_over(context.clock.monotonic()):
                 return data
-            # A shell returns an exit code if there is no systemd, instead of an exception.
+            # Without systemd, the shell returns an exit code, whereas running systemctl directly would raise an
+            # exception.
             if context.run(["/bin/sh", "-c", "systemctl is-system-running"])[1].strip() not in _BOOTS:
                 return data
             context.clock.sleep(_PAUSE)
 
     def _loss(self, data: ObservedData, since: str) -> ServerFailed:
+        """Build the error for a member whose data is missing. ``since`` is a phrase to append to the message."""
         name = self._request.environment.get("ETCD_NAME", "this member")
         places = " and ".join(filter(None, (data.path, self._request.wal_dir)))
         return ServerFailed(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Input and result of an update: its context, the request, and clients for the servers of the cluster."""
+"""Define the inputs and the result of a server update, and the clients for the cluster's servers."""
 
 from __future__ import annotations
 
@@ -37,17 +37,18 @@ if t.TYPE_CHECKING:
     from .._unmanaged.supervisors import Keepers
 
 CHECK_TIMEOUT = 1.5  # seconds, for one request to a server
-# For a request that may be the first one of its user: etcd is slow to verify passwords by intention, and takes seconds
-# where a machine is busy. A login that is given up and tried again would never end.
+# The timeout of a request that may need a login first. etcd verifies passwords slowly by design, which takes seconds on
+# a busy machine. With a shorter timeout, every attempt to log in could time out.
 LOGIN_TIMEOUT = 4 * CHECK_TIMEOUT
 
 
 @dataclasses.dataclass(frozen=True)
 class ClusterAccess:
-    """How to reach the cluster's servers, replaceable by tests.
+    """The access to the cluster's servers, which tests replace.
 
-    ``connect`` takes a client URL; ``check_endpoints`` checks many servers at once; ``reachable`` returns the URLs that
-    accept connections.
+    :param connect: returns a client for a client URL.
+    :param check_endpoints: checks several servers in parallel, with a timeout.
+    :param reachable: returns the URLs that accept connections within a timeout.
     """
 
     connect: t.Callable[[str], Client]
@@ -59,12 +60,15 @@ class ClusterAccess:
 
 @dataclasses.dataclass(frozen=True)
 class Context(ClusterAccess):
-    """Everything that an update reads or changes, replaceable by tests.
+    """The access to everything that an update reads or changes, which tests replace.
 
-    ``observe`` and ``usage_of`` take a PID; ``data`` takes the data directory and the WAL's, if that is separate;
-    ``move_aside`` returns the directory's new path; ``listeners`` returns all listeners of the machine; ``untrusted``
-    returns which members a server with other settings could not connect to, and why; ``blocking_units`` returns the
-    units whose systemd jobs would delay a start with the given unit file.
+    :param observe: returns the etcd process with a PID, or ``None``.
+    :param data: observes a data directory and, if it is separate, the WAL directory.
+    :param move_aside: renames a data directory, and returns its new path.
+    :param listeners: returns all listeners on the machine.
+    :param untrusted: returns the members that a server with other settings could not connect to, with the reasons.
+    :param usage_of: returns the resource usage of a PID.
+    :param blocking_units: returns the units whose systemd jobs would delay a start with the given unit file.
     """
 
     service: Service
@@ -84,9 +88,10 @@ class Context(ClusterAccess):
 
 @dataclasses.dataclass(frozen=True)
 class GateRequest:
-    """A member that is to stop for a moment, and how long to wait until the cluster can spare it, in seconds.
+    """A request to stop a member briefly, with the seconds to wait at the quorum gate in ``gate_timeout``.
 
-    ``url`` is where this machine reaches it afterwards. For the others see ``UpdateRequest``.
+    ``url`` is the client URL at which this machine reaches the member afterwards. See ``UpdateRequest`` for the other
+    fields.
     """
 
     name: str
@@ -100,17 +105,25 @@ class GateRequest:
 
 @dataclasses.dataclass(frozen=True)
 class UpdateRequest:
-    """The desired server, and how to get there. Times in seconds. One that is not to change needs no release or unit.
+    """The desired state of a server, and how to reach it. Times are in seconds.
 
-    ``action``: ``bootstrap``, ``start``, ``restart`` or ``sync_files``. ``member_id`` is the expected ID, empty if
-    unknown. ``bootstrap`` is the content of ``bootstrap.env``: ``None`` keeps the file, empty removes it.
-    ``simultaneous``: other servers of the cluster change at the same time. ``peers`` are client URLs of other members,
-    for when this one cannot list them. ``transfer_to`` are names of members. ``downgrade`` is the minor version that
-    the cluster must be ready to downgrade to, or ``cancel``. ``snapshot_index`` is the raft index that a snapshot by
-    the previous release must cover before the desired release starts. ``return_after`` is when to return if the server
-    runs but is not healthy; 0 for never. ``failed_peers`` are names of members that failed to start and without which
-    there is no quorum. ``disarm``: disarm the alarm NOSPACE once the server is healthy. ``last_change`` is the time of
-    the instance's last change when the plan was made, ``None`` if that does not matter. ``run`` is the ID of the run.
+    ``release`` and ``unit`` may be empty if the server's configuration is not going to change.
+
+    :param action: ``bootstrap``, ``start``, ``restart`` or ``sync_files``.
+    :param bootstrap: the content of ``bootstrap.env``. ``None`` keeps the file, and an empty mapping removes it.
+    :param member_id: the expected member ID, or an empty string if it is unknown.
+    :param simultaneous: whether other servers of the cluster change at the same time.
+    :param transfer_to: the names of the preferred members for a leadership transfer.
+    :param downgrade: the minor version that the cluster must be ready to downgrade to, or ``cancel``.
+    :param snapshot_index: the raft index that a raft snapshot by the previous release must cover before the desired
+        release starts.
+    :param disarm: whether to disarm the NOSPACE alarm once the server is healthy.
+    :param peers: the client URLs of other members, in case this member cannot list them.
+    :param return_after: the time after which to return if the server is running but not yet healthy. 0 means never.
+    :param failed_peers: the names of members that failed to start, and without which there is no quorum.
+    :param last_change: the time of the instance's last change when the plan was made. ``None`` skips the check for
+        changes by other runs.
+    :param run: the ID of this run.
     """
 
     action: str
@@ -144,16 +157,18 @@ class UpdateRequest:
 
     @property
     def gate(self) -> GateRequest:
+        """The request for the quorum gate, derived from this request."""
         name = self.environment.get("ETCD_NAME", "this member")
         return fill(GateRequest, vars(self), name=name, url=local_url(self.environment))
 
 
 @dataclasses.dataclass
 class UpdateResult:
-    """What was done, or in check mode would be. ``before`` and ``after`` hold no secrets.
+    """What an update has done, or would do in check mode.
 
-    ``notes`` are returned, ``warnings`` are printed, too. ``waiting``: the server runs but is not healthy yet, and
-    ``progress`` is how far it is.
+    ``before`` and ``after`` are the diff, and contain no secrets. ``notes`` are only returned, while ``warnings`` are
+    also printed. ``waiting`` means that the server is running but not yet healthy, and ``progress`` then describes its
+    progress.
     """
 
     actions: list[str] = dataclasses.field(default_factory=list)
@@ -174,27 +189,30 @@ class UpdateResult:
 
 
 class Servers:
-    """Clients for the servers of the cluster, one for each URL."""
+    """A cache of clients for the cluster's servers, by URL."""
 
     def __init__(self, context: ClusterAccess) -> None:
         self._context = context
         self._clients: dict[str, Client] = {}
 
     def client(self, url: str) -> Client:
-        """:raises InvalidInput: the URL or a certificate file for it is not usable."""
+        """Return the client for a URL, and create it on first use.
+
+        :raises InvalidInput: the URL, or a certificate file for it, is not usable.
+        """
         if url not in self._clients:
             self._clients[url] = self._context.connect(url)
         return self._clients[url]
 
     def forget(self, url: str) -> None:
-        """Connect anew next time: after a restart, the server may have certificates of another authority.
+        """Drop the cached client for a URL, because a restarted server may have certificates from another CA.
 
-        The lock may still use the former client.
+        The client is not closed, because the cluster lock may still use it.
         """
         self._clients.pop(url, None)
 
     def known(self, urls: t.Iterable[str]) -> list[Client]:
-        """Clients for the usable URLs: members may advertise others, such as unix sockets."""
+        """Return clients for the URLs, skipping unusable URLs, such as the Unix sockets that members may advertise."""
         clients = []
         for url in urls:
             with contextlib.suppress(InvalidInput):
@@ -202,7 +220,7 @@ class Servers:
         return clients
 
     def observe(self, url: str) -> ObservedEndpoint:
-        """Check one server. One for which there is no client counts as ``denied``, not as unhealthy."""
+        """Check one server. If no client can be created for the URL, the result is marked as ``denied``."""
         try:
             client = self.client(url)
         except InvalidInput as error:
@@ -211,16 +229,18 @@ class Servers:
         return observed
 
     def healthy(self, url: str, timeout: float = CHECK_TIMEOUT) -> tuple[bool, str]:
-        """Whether the server is healthy, and if not, why."""
+        """Return whether the server is healthy, and the reason if it is not. Client errors count as unhealthy."""
         try:
             return self.client(url).healthy(timeout=timeout)
         except (ClientError, InvalidInput) as error:
             return False, error.message
 
     def members(self, url: str, peers: t.Iterable[str]) -> tuple[Member, ...]:
-        """The member list as the server returns it, or one of ``peers`` if the server is a learner, which returns none.
+        """Return the member list from the server at ``url``, or from ``peers`` if the server rejects the request.
 
-        :raises ClientError: neither returned one.
+        A learner does not return the member list.
+
+        :raises ClientError: no server has returned the list.
         """
         try:
             return self.client(url).members(timeout=LOGIN_TIMEOUT)

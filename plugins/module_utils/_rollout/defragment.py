@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Defragment one member while the cluster can spare it, and end the alarm NOSPACE."""
+"""Defragment one member while the cluster keeps its quorum without it, and disarm the NOSPACE alarm."""
 
 from __future__ import annotations
 
@@ -27,10 +27,11 @@ _TEMPORARY = "db.tmp."
 
 @dataclasses.dataclass(frozen=True)
 class DefragmentRequest(GateRequest):
-    """``database`` is the member's file on this host. Its ``name`` is looked up.
+    """A request to defragment a member. ``name`` is ignored, and looked up in the member list.
 
-    It is defragmented if its database has at least ``min_size`` bytes, of which ``min_free`` percent are free, or if
-    writes are refused for lack of space. ``compact`` discards the history first, ``disarm`` ends the alarm.
+    The member is defragmented if its database has at least ``min_size`` bytes, of which at least ``min_free`` percent
+    are free, or if NOSPACE is raised. ``database`` is the path of the database file on this host. If NOSPACE is raised,
+    ``compact`` discards the history first, and ``disarm`` disarms the alarm afterwards.
     """
 
     database: str = ""
@@ -41,20 +42,23 @@ class DefragmentRequest(GateRequest):
 
 
 def is_worth_it(status: Status, min_size: int, min_free: int) -> bool:
-    """Whether defragmenting gives enough space back."""
+    """Return whether the database has at least ``min_size`` bytes, of which ``min_free`` percent or more are free."""
     free = status.db_size - status.db_size_in_use
     return status.db_size >= min_size and 100 * free >= min_free * status.db_size
 
 
 def _is_full(status: Status) -> bool:
+    """Return whether the status reports the NOSPACE alarm."""
     return any(NOSPACE in error for error in status.errors)
 
 
 def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode: bool) -> UpdateResult:
-    """Defragment the member if that is worth it.
+    """Defragment the member after the quorum gate, if it has enough free space to reclaim or NOSPACE is raised.
 
-    :raises Refused: the cluster cannot spare it, or there is no space for the copy.
-    :raises ClientError: the member does not answer, or refuses.
+    If NOSPACE is raised, also compact the history first and disarm the alarm afterwards, as the request specifies.
+
+    :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
+    :raises ClientError: the member does not answer, or rejects a request.
     """
     result, servers = UpdateResult(), Servers(access)
     client = servers.client(request.url)
@@ -83,6 +87,7 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
 
 
 def _name_of(member_id: str, servers: Servers, request: DefragmentRequest) -> str:
+    """Return a member's name from the member list, or its ID if the name is not available."""
     with contextlib.suppress(ClientError):
         members = servers.members(request.url, request.peers)
         return next((member.label for member in members if member.id == member_id), member_id)
@@ -90,7 +95,7 @@ def _name_of(member_id: str, servers: Servers, request: DefragmentRequest) -> st
 
 
 def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult) -> None:
-    """Wait for the gate, then defragment. The lock of the cluster is renewed meanwhile."""
+    """Wait at the quorum gate, then defragment the member while renewing the cluster lock."""
     gate = Gate(access, request, servers, result)
     with access.lock:
         gate.wait({"ETCD_LISTEN_CLIENT_URLS": request.url}, result.member_id)
@@ -104,7 +109,13 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
 
 
 def _refuse_without_space(database: str, status: Status, *, check_mode: bool) -> None:
-    """etcd writes a copy beside the database. If that fills the disk, the server fails at one of the next writes."""
+    """Remove abandoned copies of the database, and check that the disk has space for a new copy.
+
+    etcd writes the copy next to the database. If the copy fills the disk, the server fails at one of its next writes.
+
+    :raises InvalidInput: the database file does not exist.
+    :raises Refused: the disk has too little free space.
+    """
     directory = os.path.dirname(database)
     if not os.path.exists(database):
         raise InvalidInput(
@@ -118,9 +129,10 @@ def _refuse_without_space(database: str, status: Status, *, check_mode: bool) ->
 
 
 def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
-    """Remove the copies of attempts that were interrupted. Returns what that would free in check mode.
+    """Delete the temporary databases of interrupted defragmentations, and return 0.
 
-    A server holds a lock on the copy that it is writing, and exits if that is missing in the end.
+    In check mode, delete nothing, and return the bytes that would be freed. A locked copy is skipped: the server is
+    still writing it, and would exit if the copy disappeared.
     """
     size = 0
     with changing(directory, "cleaned up"), pinned_directory(directory) as pinned:
@@ -136,9 +148,11 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
 
 
 def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
-    """Disarm NOSPACE if every member that answers has space, and verify that writes work. ``url`` is a voter's.
+    """Disarm NOSPACE if every voter that answers has space, and verify that writes work.
 
-    The write is a lease that is revoked at once: every user may grant one, and it leaves no key or revision.
+    If a voter is still full, or another kind of alarm is raised, only add a warning to ``result``. ``url`` is a voter's
+    client URL. The test write is a lease that is revoked at once: every user may grant a lease, and it leaves no key or
+    revision.
 
     :raises ClientError: the write failed, or this user may not disarm alarms.
     """
@@ -169,6 +183,6 @@ def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
     for alarm in raised:
         client.disarm(alarm)
     lease = on_any(serving, lambda server: server.lease_grant(TTL))
-    with contextlib.suppress(ClientError):  # it expires
+    with contextlib.suppress(ClientError):  # the lease expires anyway
         on_any(serving, lambda server: server.lease_revoke(lease))
     result.actions.append("disarm NOSPACE, writes are accepted again")

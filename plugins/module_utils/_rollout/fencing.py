@@ -20,7 +20,9 @@ from .context import Context, UpdateRequest
 def update_fencing(
     context: Context, request: UpdateRequest, record: FenceRecord, run: RunCommand, *, check_mode: bool
 ) -> list[str]:
-    """Write the record of former members, and repair the watcher. Return what was changed.
+    """Write the fencing record if it differs, and start the watcher if it is missing or outdated.
+
+    Return descriptions of the changes.
 
     :raises DataError: the record cannot be written.
     :raises ServiceError: the watcher cannot be started.

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The gate before a restart: the cluster can spare this member, and no other run restarts another one meanwhile."""
+"""Implement the quorum gate before a restart.
+
+The gate waits until the cluster keeps its quorum without the member, and takes the cluster lock so that no other run
+restarts another member meanwhile.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,9 @@ from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateR
 
 PAUSE = 0.2
 TRANSFER_TIMEOUT = 3.0  # etcd gives up a transfer after an election timeout
-UNHEALTHY_AFTER = 3.0  # seconds, or as many election timeouts if these are longer; an election is not an outage
+# A member counts as down after this many seconds, or this many election timeouts if that is longer, so that an election
+# is not mistaken for an outage.
+UNHEALTHY_AFTER = 3.0
 GRACE = 10.0  # seconds to wait for the other members before allow_downtime applies
 
 _LOGIN = (
@@ -30,8 +36,13 @@ _LOGIN = (
 
 @dataclasses.dataclass(frozen=True)
 class _View:
-    """``client_urls`` are those of healthy other members. ``reachable`` members accept peer connections. ``problem`` is
-    why this member does not answer, and ``denied`` why it rejects the user.
+    """One observation of the cluster from this member's host.
+
+    :param healthy: the IDs of the healthy members that were checked.
+    :param client_urls: the client URLs of the other healthy members.
+    :param reachable: the IDs of the healthy members that accept peer connections.
+    :param problem: why this member does not answer.
+    :param denied: why this member rejects the user.
     """
 
     members: tuple[Member, ...]
@@ -47,10 +58,10 @@ class _View:
 
 @dataclasses.dataclass
 class Gate:
-    """Waits until the member can be restarted, and holds the cluster-wide lock from then on.
+    """The quorum gate, which waits until a member may be restarted, and holds the cluster lock from then on.
 
-    Adds actions, notes and downtime to ``result``. ``everyone``: all other members must be healthy, unless the request
-    allows downtime.
+    The gate adds its actions, notes and downtime to ``result``. With ``everyone``, all other voters must be healthy,
+    unless the request allows downtime.
     """
 
     context: ClusterAccess
@@ -59,17 +70,20 @@ class Gate:
     result: UpdateResult
     everyone: bool = False
     _lockless: bool = False  # the lock cannot be written
-    _passed: bool = False  # while the lock was held
+    _passed: bool = False  # the gate was passed while the lock was held
 
     def __post_init__(self) -> None:
         self.everyone = self.everyone and not self.request.allow_downtime
 
     def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
-        """Wait until the cluster can spare the member that runs with ``environment``, then transfer leadership.
+        """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
-        ``member_id`` is the ID in its data, used if the server does not report one.
+        If the member is the leader, then transfer the leadership. A member that stays unhealthy passes without the
+        lock, unless the quorum may depend on it.
 
-        :raises Refused: the cluster cannot spare it within ``gate_timeout``.
+        :param environment: the settings that the member's server is running with.
+        :param member_id: the ID in the member's data, which is used if the server does not report its ID.
+        :raises Refused: the member cannot be stopped safely within ``gate_timeout``.
         """
         request, clock = self.request, self.context.clock
         waiting = Waiting("a quorum without this member", clock.monotonic(), request.gate_timeout)
@@ -109,7 +123,8 @@ class Gate:
                     reason = reason or "checking the members takes longer than the lock lasts"
             else:
                 passes, reason = False, ": ".join(filter(None, ("no member returned the member list", view.problem)))
-            # If others are healthy, but no quorum without this member, it still votes, although it answers no clients.
+            # If other voters are healthy but too few for a quorum, this member still votes, even though it does not
+            # answer clients.
             is_needed = (bool(view.client_urls) and not passes) or (self.everyone and bool(request.peers))
             if unhealthy_since is not None and moment - unhealthy_since >= outage and not is_needed:
                 break  # it is down anyway, a restart can only help
@@ -122,9 +137,11 @@ class Gate:
             self._transfer_leadership(environment, view)
 
     def confirm(self) -> None:
-        """Check the lock right before the restart, as writing files may have taken longer than it lasts.
+        """Renew and check the cluster lock right before the restart, in case it expired while files were written.
 
-        :raises Refused: it has expired, so another run may hold it.
+        Do nothing if the gate was passed without the lock.
+
+        :raises Refused: the lock has expired, so another run may hold it.
         """
         lock = self.context.lock
         if self._lockless or not self._passed:
@@ -139,6 +156,11 @@ class Gate:
             )
 
     def _refusal(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
+        """Build the error for a timeout at the gate.
+
+        :param busy: the quorum is safe, but the cluster lock could not be acquired.
+        :param unanswered: this member is healthy, but no server has returned the member list.
+        """
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
             return Refused(
@@ -154,8 +176,13 @@ class Gate:
         )
 
     def _acquire_lock(self, view: _View, environment: t.Mapping[str, str]) -> str:
-        """Acquire the cluster-wide lock; the reason if that failed."""
-        # Without others, the lock is held at the server's own URL, which may change with the restart.
+        """Try to acquire the cluster lock. Return an empty string to proceed, otherwise the reason to wait.
+
+        If the database is full or the login fails, proceed without the lock and add a note, unless ``everyone`` is set.
+
+        :raises Refused: the user may not write the lock key, or ``everyone`` is set and the lock cannot be written.
+        """
+        # Without other members, the lock is held through the server's own URL, which the restart may change.
         own = dict.fromkeys((local_url(environment), self.request.url))
         clients = self.servers.known(view.client_urls) or self.servers.known(own)
         if not clients:
@@ -163,7 +190,7 @@ class Gate:
         try:
             holder = self.context.lock.take(clients)
         except (NoSpace, PermissionDenied, Unauthenticated) as error:
-            # NOSPACE: this restart may be what raises the quota. A reboot is not, and takes longer.
+            # With NOSPACE, this restart may be the one that raises the quota. A reboot does not, and takes longer.
             if self.everyone or isinstance(error, PermissionDenied):
                 raise Refused(
                     f"{self.request.name} cannot be restarted now: {error.message}",
@@ -177,7 +204,7 @@ class Gate:
         return f"another run is updating the cluster: {holder}" if holder else ""
 
     def _observe_cluster(self, environment: t.Mapping[str, str], member_id: str) -> _View:
-        """Check this member, then the others at the URLs that they advertise and at those of the request."""
+        """Check this member, then the other voters at their advertised URLs and at the request's ``peers``."""
         local = self.servers.observe(local_url(environment))
         member_id = (local.status.member_id if local.status else "") or member_id or self.request.member_id
         members = local.members
@@ -190,7 +217,7 @@ class Gate:
             for link in member.client_urls
         }  # fmt: skip
         queried = {endpoint.endpoint for endpoint in observed}
-        # Members may advertise URLs that only work on their own machine, so the known ones are tried, too.
+        # Members may advertise URLs that only work on their own machine, so the request's URLs are tried too.
         client_urls = dict.fromkeys(link for link in [*owners, *self.request.peers] if link not in queried)
         observed += self.context.check_endpoints(self.servers.known(client_urls), CHECK_TIMEOUT)
         healthy = {
@@ -214,7 +241,10 @@ class Gate:
         )
 
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
-        """Transfer leadership to a healthy voter. If that fails, the restart costs an election, but no data."""
+        """Transfer the leadership to a healthy voter, preferring reachable voters and then ``transfer_to``.
+
+        A failure only adds a note to the result: the restart then causes an election, but loses no data.
+        """
         targets = [
             member
             for member in view.members
@@ -242,6 +272,9 @@ class Gate:
 
 
 def _longest_election(environment: t.Mapping[str, str]) -> float:
-    """In seconds. A member misses its leader for up to two election timeouts before it calls an election."""
+    """Return three election timeouts in seconds, or 0 if the environment does not set an election timeout.
+
+    A member waits for up to two election timeouts before it calls an election.
+    """
     timeout = environment.get("ETCD_ELECTION_TIMEOUT", "")
     return UNHEALTHY_AFTER * int(timeout) / 1000 if timeout.isdigit() else 0.0

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put the unit in charge again that ran a server before it was adopted.
+"""Undo an adoption: return a server to the unit or container that ran it before.
 
-The files of the collection stay until that server is healthy. After a killed run, another one continues, and so does
-one that is to adopt the server again.
+The collection's files are kept until that server is healthy. After a killed run, another run can therefore continue, or
+adopt the server again.
 """
 
 from __future__ import annotations
@@ -32,7 +32,10 @@ _CONNECTING = {"ETCD_LISTEN_PEER_URLS": "other members", "ETCD_LISTEN_CLIENT_URL
 
 
 class Handover:
-    """Hands one server over to its former unit, with the data as it is. ``limits`` are those of ``UpdateRequest``."""
+    """The return of an adopted server to its previous unit or container, with its current data.
+
+    ``limits`` are fields of ``UpdateRequest``, such as the timeouts.
+    """
 
     def __init__(self, context: Context, *, check_mode: bool = False, **limits: t.Any) -> None:
         self._settings = context.files.parse(context.files.environment() or "")
@@ -52,16 +55,20 @@ class Handover:
         self._relocation = Relocation(context, request, self._result)
 
     def run(self) -> UpdateResult:
-        """Carry it out. Does nothing to a server that the collection does not run.
+        """Stop the server after the quorum gate, start its previous unit, and remove the collection's files.
 
-        :raises Refused: there is no former unit, or its etcd could not read the data.
-        :raises ServerFailed: it did not become healthy; the message contains whether the present one runs again.
+        Do nothing if the collection does not manage the server.
+
+        :raises Refused: no previous unit is saved, or that unit could not read the data or connect to the cluster.
+        :raises ServerFailed: the previous unit did not become healthy. The message says whether the collection's unit
+            is running again.
         """
         with self._context.lock:
             self._run()
         return self._result
 
     def _run(self) -> None:
+        """Do the work of ``run``, which releases the cluster lock afterwards."""
         context = self._context
         former = context.files.former()
         if former is None:
@@ -81,7 +88,8 @@ class Handover:
         self._refuse_upgraded(former, process)
         self._refuse_other_listeners(former, process.environment if process is not None else {})
         self._refuse_untrusted(former, process)
-        # A host without PyYAML needs the controller for the former configuration file. Ask before the server stops.
+        # A host without PyYAML needs the controller to parse the previous configuration file. Trigger that request
+        # before the server stops.
         settings_of({}, [word.strip("\"'") for word in (former.unit or "").split()], "/")
         if self._check_mode:
             return
@@ -102,7 +110,7 @@ class Handover:
         context.files.end_adoption(new_process.environment)
 
     def _former_settings(self) -> dict[str, str]:
-        """The present ones, with the directories of the former unit or container."""
+        """Return the current settings with the data and WAL directories that the server had before the adoption."""
         places = origin(self._context.files)
         if places is None:
             return self._settings
@@ -111,6 +119,7 @@ class Handover:
         return {**others, "ETCD_DATA_DIR": places.data, **log}
 
     def _refuse_upgraded(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
+        """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""
         before = Version.parse_or_none(former.version)
         urls = [local_url(process.environment)] if process is not None else []
         now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT))
@@ -122,7 +131,7 @@ class Handover:
             )
 
     def _refuse_other_listeners(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
-        """Refuse if clients or members could not connect any more, as TLS was turned on or off since the adoption."""
+        """Raise ``Refused`` if clients or members could not connect, because TLS has been turned on or off."""
         for name, who in _CONNECTING.items():
             before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))
             if before and now - before:
@@ -134,7 +143,7 @@ class Handover:
                 )
 
     def _refuse_untrusted(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Refuse if the other members have certificates of another authority by now."""
+        """Raise ``Refused`` if the previous unit's certificates no longer work with the other members' CA."""
         if process is None or not former.listeners:
             return
         with contextlib.suppress(ClientError, InvalidInput):
@@ -150,16 +159,16 @@ class Handover:
                 )
 
     def _stop(self, process: ObservedProcess | None) -> None:
-        """Stop the present server in its turn."""
+        """Stop the collection's service, after the quorum gate if the server is running."""
         if process is not None:
             self._gate.wait(process.environment, "")
             self._gate.confirm()
         self._context.service.stop()
 
     def _start(self, former: PreviousFiles) -> None:
-        """Give the former unit or container the data where it expects that, and start it.
+        """Move the data back to its original directories, and start the previous unit or container.
 
-        :raises QuorumError: what ran the server is gone, such as its container, or the data cannot move.
+        :raises QuorumError: the previous unit or container no longer exists, or the data cannot be moved.
         """
         service = self._context.service
         self._context.files.reopen_adoption()
@@ -172,7 +181,10 @@ class Handover:
             service.start()
 
     def _take_back(self, present: str | None, former: PreviousFiles, failure: NotHealthy) -> ServerFailed:
-        """Start the server of the collection again; return the error to raise."""
+        """Start the collection's unit ``present`` again after the previous unit has failed.
+
+        Return the error to raise.
+        """
         log = logged_since(self._context, failure.since)
         remedy = "Correct the former unit or its files. Certificates or addresses may have changed since."
         if present == former.unit:
@@ -187,7 +199,7 @@ class Handover:
         )
 
     def _start_again(self, present: str | None) -> str:
-        """Start the server of the collection; return how that went."""
+        """Restore and start the collection's unit ``present``. Return a sentence that says whether it is healthy."""
         service = self._context.service
         service.stop()
         self._relocation.settle(self._settings)
@@ -204,4 +216,5 @@ class Handover:
 
 
 def _schemes(urls: str) -> set[str]:
+    """Return the set of schemes in a comma-separated list of URLs."""
     return {url.strip().partition(":")[0] for url in urls.split(",") if url.strip()}

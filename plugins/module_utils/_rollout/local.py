@@ -86,7 +86,10 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
 
 
 def _is_adoption(context: Context) -> bool:
-    """Return whether another tool has configured the server. Its variables then differ even where no setting does."""
+    """Return whether another tool has configured the server, so that the change adopts it.
+
+    The variables of such a server differ from the desired variables even if its settings are equivalent.
+    """
     with contextlib.suppress(DataError):  # the change itself reports files that cannot be read
         previous = context.files.previous()
         return previous.unmanaged if previous is not None else not context.files.is_managed()
@@ -99,7 +102,7 @@ def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def _record(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
-    """Record a change with the settings that differed, unless the host no longer has the instance."""
+    """Append a change and the names of its changed settings to ``changes.log``, unless the instance was removed."""
     settings = ", ".join(key for key in keys if key.startswith("ETCD_"))
     if context.files.is_managed():
         text = "; ".join(filter(None, (f"{text}: {settings}" if settings else text, outcome)))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The raft snapshot that another minor version needs before it may start with a member's data."""
+"""Take the raft snapshot that another minor version needs before it may start with a member's data."""
 
 from __future__ import annotations
 
@@ -23,18 +23,20 @@ _COUNT = "ETCD_SNAPSHOT_COUNT"
 
 @dataclasses.dataclass(frozen=True)
 class RaftSnapshot:
-    """Runs the previous release once more, so that it takes a raft snapshot that covers its whole log.
+    """An extra run of the previous release, which makes it take a raft snapshot that covers its whole WAL.
 
-    etcd replays its log when it starts, and takes a snapshot after ``snapshot-count`` entries.
+    etcd replays its WAL when it starts, and takes a snapshot after ``snapshot-count`` entries.
     """
 
     wait: Wait
 
     def take(self, process: ObservedProcess | None, data: ObservedData) -> tuple[ObservedProcess, ObservedData]:
-        """Restart the server with its previous release until it has a snapshot; return the new process and the data.
+        """Restart the previous release with a low ``snapshot-count``, and wait until it has taken a raft snapshot.
+
+        Return the new process and the observed data.
 
         :raises Refused: the previous release is unknown.
-        :raises NotHealthy: it did not become healthy, or took no snapshot.
+        :raises NotHealthy: the server did not become healthy, or took no snapshot.
         """
         context, request = self.wait.context, self.wait.request
         previous = context.files.previous()
@@ -47,7 +49,7 @@ class RaftSnapshot:
         applied = max(request.snapshot_index, self._applied_index(process))
         count = max(applied - (data.snapshot_index or 0) - 1, 1)
         environment = {**previous.variables, _COUNT: str(count)}
-        if environment.get("ETCD_DATA_DIR", data.path) != data.path:  # a killed run has moved it
+        if environment.get("ETCD_DATA_DIR", data.path) != data.path:  # a killed run has moved the data
             environment.update(ETCD_DATA_DIR=data.path, ETCD_WAL_DIR=data.wal_path)
         context.files.write_environment(environment, previous.dialect)
         if process is None:
@@ -61,6 +63,10 @@ class RaftSnapshot:
         return started, self._wait_until_taken(previous.release, data)
 
     def _wait_until_taken(self, release: str, before: ObservedData) -> ObservedData:
+        """Wait until a raft snapshot covers the requested index, and return the observed data.
+
+        :raises NotHealthy: there is no such snapshot after ``start_timeout``.
+        """
         context, request, clock = self.wait.context, self.wait.request, self.wait.context.clock
         waiting = Waiting("a raft snapshot", clock.monotonic(), request.start_timeout)
         while True:
@@ -77,7 +83,7 @@ class RaftSnapshot:
             clock.sleep(FIRST_PAUSE)
 
     def is_being_taken(self, files: ObservedFiles) -> bool:
-        """Whether the previous release may only run to take it, because an earlier run was killed meanwhile."""
+        """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run."""
         previous = self.wait.context.files.previous()
         if previous is None or release_name(previous.release) != files.release:
             return False
@@ -85,6 +91,7 @@ class RaftSnapshot:
         return {**_environment.redact(previous.variables), **count} == files.environment
 
     def _applied_index(self, process: ObservedProcess | None) -> int:
+        """Return the server's applied raft index, or 0 if the server is not running or does not answer."""
         if process is not None:
             with contextlib.suppress(ClientError, InvalidInput):
                 client = self.wait.servers.client(local_url(process.environment))

@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bring a cluster together whose members have moved, and correct its member list.
+"""Reconnect a cluster whose members have new addresses, and correct its member list.
 
-etcd keeps the peer URLs of all members in its data, and only changes them with a quorum. So after too many addresses
-have changed, no member finds enough others. One server that reaches them is enough: it connects to each of them in both
-directions. A temporary server has the data of one member and uses a relay, the cluster elects a leader as always, and
-the list is changed as always. Nothing is written to the data by anything but etcd.
+etcd stores the peer URLs of all members in its data, and changes them only with a quorum. After too many addresses have
+changed, no member reaches enough other members. A single server that reaches them is sufficient, because its
+connections work in both directions. A temporary server therefore runs with one member's data, and connects through a
+relay. The cluster then elects a leader, and the member list is changed through the normal API. Only etcd writes to the
+data.
 """
 
 from __future__ import annotations
@@ -30,8 +31,8 @@ from .relay import Relay, place_of
 Urls = t.Tuple[str, ...]
 _PAUSE = 0.1
 _CALL = 5.0
-# A server without a network of its own. Whatever else is set, such as a quota, stays.
-_UNUSED = ("ETCD_LISTEN_", "ETCD_LOG_OUTPUTS", "ETCD_AUTO_TLS")  # it listens on sockets
+# The temporary server listens only on Unix sockets, so it drops these settings. It keeps all others, such as the quota.
+_UNUSED = ("ETCD_LISTEN_", "ETCD_LOG_OUTPUTS", "ETCD_AUTO_TLS")
 
 
 def reconnect(
@@ -42,10 +43,15 @@ def reconnect(
     clients: t.Sequence[Client],
     limit: float,
 ) -> list[str]:
-    """Run the member with this ``environment`` until all are listed at their ``present`` peer URLs (by ID).
+    """Run a temporary server for this member, and update the member list to the ``present`` peer URLs.
 
-    ``clients`` are those of the other members.
+    Return a description of each change.
 
+    :param environment: the member's settings.
+    :param owner: the user and group ID of the temporary server.
+    :param present: the new peer URLs, by member ID.
+    :param clients: clients for the other members.
+    :param limit: the timeout in seconds, which starts once the server has read its data.
     :raises Refused: there was no quorum in time.
     :raises SnapshotError: etcd does not start, or exits.
     """
@@ -56,14 +62,14 @@ def reconnect(
     first = distinct(listed, moved)
     peers = [place_of(url) for members in (listed, present, first) for urls in members.values() for url in urls]
     with contextlib.closing(Relay(peers)) as relay, _server(programs, environment, owner, relay) as server:
-        waiting = Waiting("the new addresses", time.monotonic(), limit)  # however long it has read its data before
+        waiting = Waiting("the new addresses", time.monotonic(), limit)  # excludes the time for reading the data
         former = places(listed, moved)
         relay.lead(former)
         _wait_for_quorum(server, former, waiting)
         for identifier, urls in first.items():
             _move(server, clients, identifier, urls, waiting)
         if first != moved:
-            relay.lead({})  # from now on, former places are present ones
+            relay.lead({})  # from now on, an old address belongs to the member that has it now
             for identifier, urls in moved.items():
                 _move(server, clients, identifier, urls, waiting)
     return [f"change the peer URLs of {member_id} to {','.join(urls)}" for member_id, urls in moved.items()]
@@ -72,6 +78,7 @@ def reconnect(
 def _server(
     programs: Programs, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
 ) -> t.ContextManager[TemporaryServer]:
+    """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy."""
     own = {name: value for name, value in environment.items() if name.startswith("ETCD_")}
     settings = {name: value for name, value in own.items() if not name.startswith(_UNUSED)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
@@ -80,6 +87,10 @@ def _server(
 
 
 def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: Waiting) -> None:
+    """Wait until the temporary server is healthy. ``former`` are the old addresses, for the error message.
+
+    :raises Refused: no leader was elected in time.
+    """
     while not server.healthy():
         server.verify_running()
         if waiting.is_over(time.monotonic()):
@@ -93,7 +104,10 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
 
 
 def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting) -> None:
-    """Change a member's peer URLs, and wait until this server has them."""
+    """Change a member's peer URLs, and retry until the temporary server's member list shows them.
+
+    :raises Unavailable: the change was not applied in time.
+    """
     problem = "the member list does not show it"
     while set(server.peer_urls().get(identifier, ())) != set(urls):
         try:
@@ -109,7 +123,7 @@ def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str,
 
 
 def places(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
-    """Where the relay leads: from each former place of a member to the first of its present ones."""
+    """Map each old ``HOST:PORT`` of a moved member to its first new ``HOST:PORT``, for the relay."""
     return {
         place_of(url): place_of(urls[0])
         for member_id, urls in moved.items()
@@ -119,9 +133,10 @@ def places(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[st
 
 
 def distinct(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, Urls]:
-    """The URLs to list at first: those that another member has had are spelled differently.
+    """Return interim peer URLs for the moved members, respelling each URL that is an old URL of a moved member.
 
-    Machines may have exchanged their addresses. etcd lists no URL twice, and the relay leads from the former ones.
+    Machines may have exchanged their addresses. etcd rejects a URL that is already listed, and the relay redirects the
+    old URLs. An equivalent spelling avoids both problems.
     """
     former = {url for member_id in moved for url in listed[member_id]}
     return {
@@ -130,7 +145,7 @@ def distinct(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[
 
 
 def _respelled(url: str) -> str:
-    """The same URL with another text."""
+    """Return an equivalent URL with its host in upper case, as an IPv4-mapped address, or as expanded IPv6."""
     parts = urllib.parse.urlsplit(url)
     host = parts.hostname or ""
     ip = ip_of(host)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Peer URLs: check which accept connections, and lead from former ones to present ones."""
+"""Check which peer URLs accept connections, and relay connections from old peer addresses to new ones."""
 
 from __future__ import annotations
 
@@ -24,17 +24,17 @@ PEER_PORT = 2380
 
 
 def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
-    """The URLs that accept a connection within ``timeout`` seconds; all are tried at once.
+    """Return the URLs that accept a TCP connection within ``timeout`` seconds. All URLs are tried in parallel.
 
-    A host name that this machine cannot resolve counts as reachable: members in containers may resolve it.
+    A host name that this machine cannot resolve counts as reachable, because members in containers may resolve it.
     """
     return frozenset(url for url, error in _attempts(urls, timeout).items() if error is None)
 
 
 def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
-    """The URLs whose ports are closed for this machine, with the reason; all are tried at once.
+    """Return the URLs that this machine's packets do not reach, with the reasons. All URLs are tried in parallel.
 
-    A refused connection shows that packets arrive, and that no server listens yet.
+    A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet.
     """
     return {
         url: "timed out" if isinstance(error, socket.timeout) else error.strerror or str(error)
@@ -44,12 +44,16 @@ def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
 
 
 def _attempts(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
-    """Why each URL does not accept a connection."""
+    """Try to connect to all URLs in parallel, and return the error or ``None`` for each URL."""
     todo = tuple(dict.fromkeys(urls))
     return dict(zip(todo, in_parallel(lambda url: _attempt(url, timeout), todo)))
 
 
 def _attempt(url: str, timeout: float) -> OSError | None:
+    """Try to connect to a URL, and return the error.
+
+    Return ``None`` on success, or for an unresolvable or invalid URL.
+    """
     try:
         parts = urlsplit(url)
         with contextlib.closing(socket.create_connection((parts.hostname or "", parts.port or PEER_PORT), timeout)):
@@ -60,12 +64,12 @@ def _attempt(url: str, timeout: float) -> OSError | None:
         return error
 
 
-# --- An HTTP proxy on loopback that leads from former addresses to present ones ---
+# --- An HTTP proxy on loopback that redirects old addresses to new ones ---
 #
-# etcd connects to the others at the peer URLs in its data, and through the proxy in its environment. Go never uses a
-# proxy for loopback, so for former addresses there the relay itself listens.
+# etcd connects to its peers at the URLs in its data, through the proxy in its environment. Go never uses a proxy for
+# loopback addresses, so the relay itself listens on any old address on loopback.
 
-_HEAD = 64 << 10  # the longest request head
+_HEAD = 64 << 10  # the maximum size of a request line and its headers
 _BLOCK = 64 << 10
 _CONNECT = 5.0  # seconds
 
@@ -73,10 +77,10 @@ Places = t.Mapping[str, str]
 
 
 class Relay:
-    """Connections wait until ``lead`` was called.
+    """An HTTP proxy on loopback that redirects old peer addresses. Connections wait until ``lead`` is called.
 
-    Every local user can connect to the relay. So it only leads to ``peers``, the ``HOST:PORT`` of the members, and to
-    the addresses that are passed to ``lead``.
+    Every local user can connect to the relay. It therefore connects only to ``peers``, the ``HOST:PORT`` of the
+    members, and to the addresses that are passed to ``lead``.
     """
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
@@ -87,16 +91,20 @@ class Relay:
 
     @property
     def url(self) -> str:
+        """The proxy URL, for ``HTTP_PROXY`` and ``HTTPS_PROXY``."""
         return f"http://127.0.0.1:{self._proxy.server_address[1]}"
 
     def close(self) -> None:
+        """Stop listening, and close all connections."""
         for server in (self._proxy, *self._forwarding):
             server.end()
 
     def lead(self, places: Places) -> None:
-        """Lead from each former ``HOST:PORT`` to a present one, and to other peers directly. Ends open connections.
+        """Start to redirect each old ``HOST:PORT`` in ``places`` to its new address, and close open connections.
 
-        :raises OSError: a former address on loopback is in use.
+        The mapping replaces any earlier mapping. Connections to other peers are forwarded unchanged.
+
+        :raises OSError: an old address on loopback is in use.
         """
         for server in self._forwarding:
             server.end()
@@ -110,12 +118,18 @@ class Relay:
             server.serve()
 
     def _place(self, former: str) -> str:
+        """Return the ``HOST:PORT`` to connect to for a requested address: its new address, or the address itself.
+
+        :raises ConnectionRefusedError: the address does not belong to a member.
+        """
         if former not in {*self._peers, *self._places, *self._places.values()}:
             raise ConnectionRefusedError(f"{former} is not the address of a member")
         return self._places.get(former, former)
 
 
 class _Server(socketserver.ThreadingTCPServer):
+    """A threaded TCP server that can close its open connections. ``resolve`` returns a handler's destination."""
+
     allow_reuse_address = True
     daemon_threads = True
     block_on_close = False
@@ -130,22 +144,26 @@ class _Server(socketserver.ThreadingTCPServer):
         self._connections: set[t.Any] = set()
 
     def serve(self) -> None:
+        """Start to accept connections in a background thread, unless the server is already running."""
         if not self._runs:
             self._runs = True
             threading.Thread(target=self.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
 
     def end(self) -> None:
+        """Stop the server, and close its socket and all connections."""
         if self._runs:
             self.shutdown()
         self.server_close()
         self.disconnect()
 
     def disconnect(self) -> None:
+        """Shut down all open connections, but keep listening."""
         for connection in tuple(self._connections):
             with contextlib.suppress(OSError):
                 connection.shutdown(socket.SHUT_RDWR)
 
     def finish_request(self, request: t.Any, client_address: t.Any) -> None:
+        """Handle a connection, and track it meanwhile so that ``disconnect`` can close it."""
         self._connections.add(request)
         try:
             super().finish_request(request, client_address)
@@ -153,11 +171,11 @@ class _Server(socketserver.ThreadingTCPServer):
             self._connections.discard(request)
 
     def handle_error(self, request: t.Any, client_address: t.Any) -> None:
-        """A lost connection is no error here: etcd connects again."""
+        """Ignore the error, because etcd reconnects after a lost connection."""
 
 
 class _ForwardHandler(socketserver.BaseRequestHandler):
-    """Passes a connection on as it is."""
+    """A handler that forwards a TCP connection unchanged to a fixed destination."""
 
     def handle(self) -> None:
         server = t.cast("_Server", self.server)
@@ -166,7 +184,7 @@ class _ForwardHandler(socketserver.BaseRequestHandler):
 
 
 class _ProxyHandler(socketserver.BaseRequestHandler):
-    """Passes on one request, or a tunnel for TLS."""
+    """A handler that proxies one HTTP request, or a CONNECT tunnel for TLS."""
 
     def handle(self) -> None:
         server = t.cast("_Server", self.server)
@@ -180,13 +198,19 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
             return
         url = urlsplit(target.decode())
         path = urlunsplit(("", "", url.path or "/", url.query, "")).encode()
-        # The client would send its next request, for whatever host, through the same connection.
+        # Without "Connection: close", the client would reuse the connection for requests to other hosts.
         request = b"%s %s %s\r\nConnection: close\r\n%s\r\n\r\n%s" % (method, path, version, fields, rest)
         with _connected(server.resolve(place_of(target.decode()))) as peer:
             peer.sendall(request)
             _pass_on(self.request, peer)
 
     def _head(self) -> tuple[bytes, bytes]:
+        """Read up to the end of the HTTP headers.
+
+        Return the request line with the headers, and any bytes after them.
+
+        :raises ConnectionError: the connection was closed, or the headers are too long.
+        """
         received = b""
         while b"\r\n\r\n" not in received:
             block = self.request.recv(_BLOCK)
@@ -198,18 +222,20 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
 
 
 def _connected(address: str) -> t.ContextManager[socket.socket]:
+    """Open a TCP connection to ``HOST:PORT``, and return a context manager that closes it."""
     connection = socket.create_connection(_parted(address), timeout=_CONNECT)
     connection.settimeout(None)
     return contextlib.closing(connection)
 
 
 def _parted(address: str) -> tuple[str, int]:
+    """Split ``HOST:PORT`` into the host, without brackets, and the port number."""
     host, _colon, port = address.rpartition(":")
     return host.strip("[]"), int(port)
 
 
 def _pass_on(first: socket.socket, second: socket.socket) -> None:
-    """Copy in both directions until one side ends."""
+    """Copy data between two sockets in both directions until either side closes."""
     others = {first: second, second: first}
     while True:
         for source in select.select(list(others), [], [])[0]:
@@ -220,5 +246,5 @@ def _pass_on(first: socket.socket, second: socket.socket) -> None:
 
 
 def place_of(url: str) -> str:
-    """``HOST:PORT`` of a URL, as etcd names it to a proxy."""
+    """Return the ``HOST:PORT`` of a URL, as etcd sends it to a proxy."""
     return urlsplit(url).netloc

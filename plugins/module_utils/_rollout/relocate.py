@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The part of an update that moves the member's data, and back if the server does not become healthy."""
+"""Move a member's data during an update, and move it back if the server does not become healthy."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ This file keeps the former container from creating an empty member here.
 
 
 class Relocation:
-    """Of one server. The lock of the cluster is renewed meanwhile."""
+    """The move of one server's data and WAL directories. The cluster lock is renewed during the move."""
 
     def __init__(self, context: Context, request: UpdateRequest, result: UpdateResult) -> None:
         self._context = context
@@ -44,8 +44,10 @@ class Relocation:
         self._desired = Places.of(request.data_dir, request.wal_dir)
 
     def observe(self, settings: t.Mapping[str, str], *, running: bool) -> ObservedData:
-        """The data, if the server runs or starts with these settings. A restore or a person may have put it where it is
-        desired.
+        """Observe the member's data, wherever it currently is.
+
+        That is normally in the directories in ``settings``, with which the server runs or would start. The data is
+        looked for at the new location if a restore or a person has already moved it, or if the member has no data yet.
         """
         present = self._places(settings)
         desired = self._context.data(*self._desired)
@@ -57,9 +59,11 @@ class Relocation:
         return desired if desired.restored > data.restored or is_new else data
 
     def validate(self, data: ObservedData) -> tuple[DataMove, ...]:
-        """What has to move.
+        """Return the moves that bring the data to the desired directories.
 
-        :raises Refused: it cannot.
+        The result is empty if nothing has to move.
+
+        :raises Refused: a directory cannot be moved.
         """
         present = Places(data.path, data.wal_path)
         moves = planned(present, self._desired, self._previous) if data.initialised else ()
@@ -69,9 +73,11 @@ class Relocation:
         return moves
 
     def carry(self, data: ObservedData) -> None:
-        """Stop the server, and give the desired directories its data. The present ones keep it until ``finish``.
+        """Stop the server, and link or copy its data to the desired directories.
 
-        :raises QuorumError: that failed.
+        The current directories keep the data until ``finish`` is called.
+
+        :raises QuorumError: the data could not be transferred.
         """
         present = Places(data.path, data.wal_path)
         note_origin(self._context.files, present)
@@ -83,18 +89,21 @@ class Relocation:
             raise
 
     def go_back(self, settings: t.Mapping[str, str]) -> None:
-        """Give the directories in the previous settings the data, before these are restored.
+        """Transfer the data back to the directories in the previous ``settings``, before a rollback restores them.
 
-        :raises QuorumError: that failed.
+        :raises QuorumError: the data could not be transferred.
         """
         present, previous = self._places(self._written()), self._places(settings)
         if present != previous:
             self._carry(present, previous)
 
     def settle(self, settings: t.Mapping[str, str]) -> None:
-        """Give the directories in these settings the data, and write the settings: these always name all of the data.
+        """Transfer the data to the directories in ``settings``, then write these settings to the environment file.
 
-        :raises QuorumError: that failed.
+        In this order, the environment file always points to complete data. Nothing is done if the directories are the
+        same.
+
+        :raises QuorumError: the data could not be transferred.
         """
         present, desired = self._places(self._written()), self._places(settings)
         if present != desired:
@@ -102,7 +111,11 @@ class Relocation:
             self._context.files.write_environment(settings)
 
     def finish(self) -> None:
-        """The server is healthy: leave the directories that it does not use any more."""
+        """Clear the directories that the server no longer uses. Call this once the server is healthy.
+
+        If the data has left the directory of an adopted container, put a file at that path, so that the container
+        cannot create an empty member there.
+        """
         context, present = self._context, self._places(self._written())
         self._result.actions += let_go(present, self._previous, context.clock.time())
         previous, former = context.files.previous(), origin(context.files)
@@ -114,22 +127,28 @@ class Relocation:
                     write_whole(os.path.join(parent, name), _MOVED.format(present.data, context.service.name), 0o644)
 
     def _carry(self, before: Places, after: Places) -> None:
+        """Transfer the data from ``before`` to ``after`` under a lock, and stop a server that starts meanwhile."""
         context = self._context
-        if os.path.isfile(after.directories[0]):  # what ``finish`` has left there
+        if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
             parent_path, name = os.path.split(after.directories[0])
             with changing(after.directories[0], "removed", DataError), pinned_directory(parent_path) as parent:
                 os.unlink(os.path.join(parent, name))
         with locked(before.data):
             carry(before, after, self._previous, context.owner, now=context.clock.time(), keep=context.lock.renew)
             if context.service.observed().main_pid:
-                context.service.stop()  # something has started it, and it waits for the lock
+                context.service.stop()  # something has started the server, which is waiting for the lock
 
     def _written(self) -> dict[str, str]:
+        """Return the settings in the instance's environment file, or no settings if there is no such file."""
         files = self._context.files
         return files.parse(files.environment() or "")
 
     def _places(self, settings: t.Mapping[str, str]) -> Places:
-        """Those that an unmanaged server had if the settings have none, or else the desired ones."""
+        """Return the data and WAL directories in ``settings``.
+
+        If the settings have no absolute data directory, return the original directories of an interrupted adoption, or
+        else the desired directories.
+        """
         data = settings.get("ETCD_DATA_DIR", "")
         if os.path.isabs(data):
             return Places.of(data, settings.get("ETCD_WAL_DIR"))

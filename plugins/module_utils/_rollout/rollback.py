@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rollback of a failed update: the previous configuration runs again, unless the cluster was upgraded since."""
+"""Roll back a failed update to the previous configuration, unless the cluster has been upgraded meanwhile."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _awaited_condition(log: t.Sequence[str]) -> str:
 
 @dataclasses.dataclass(frozen=True)
 class Rollback:
-    """Restores what ``previous/`` holds."""
+    """The rollback of one server to the files that are saved in ``previous/``."""
 
     context: Context
     request: UpdateRequest
@@ -47,9 +47,9 @@ class Rollback:
     result: UpdateResult
 
     def undo(self, process: ObservedProcess | None, error: QuorumError) -> QuorumError:
-        """Roll back an update that could not write its files or start the server; return the error to raise.
+        """Roll back an update that could not write its files or start the server. Return the error to raise.
 
-        A server that is still running keeps running, with its previous files restored.
+        If the old ``process`` is still running, it keeps running, and only its previous files are restored.
         """
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
@@ -57,7 +57,7 @@ class Rollback:
             if runs:
                 context.files.drop_previous()
             elif process is not None:
-                with contextlib.suppress(QuorumError):  # it was stopped to move its data
+                with contextlib.suppress(QuorumError):  # the server was stopped to move its data
                     self._run_previous(previous)
             return error
         if not runs:
@@ -72,9 +72,12 @@ class Rollback:
         return type(error)(f"{error.message} {outcome}", remedy=error.remedy, **error.details)
 
     def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
-        """Roll back an update whose server did not become healthy; return the error to raise.
+        """Roll back an update whose server did not become healthy, if that is possible. Return the error to raise.
 
-        ``remedy`` is given if the cause is not in etcd's log.
+        There is no rollback after a first start, if the configuration has not changed, or if the previous release must
+        not run again. The error says whether the server was then left running or stopped.
+
+        :param remedy: replaces the default remedy, if the cause is not in etcd's log.
         """
         if isinstance(failure, StartQueued):
             return self._leave_queued(failure)
@@ -93,7 +96,8 @@ class Rollback:
         rolled_back = False
         try:
             if not keeps_running:
-                context.service.stop()  # first: a looping unit would start in between
+                # Stop first, or a unit that keeps restarting would start with half-restored files.
+                context.service.stop()
             log = log or logged_since(context, began)
             state = "left running" if keeps_running else "left stopped"
             state = f"left to start by itself once {retries_until}" if retries_until else state
@@ -112,7 +116,10 @@ class Rollback:
         return self._error(failure, log, outcome, remedy=remedy, rolled_back=rolled_back)
 
     def _leave_queued(self, failure: StartQueued) -> ServerFailed:
-        """End an update whose configuration was not tried yet. The next run continues it, as after an interruption."""
+        """Return the error for a start that systemd still has queued, without rolling back.
+
+        The new configuration has not been tried yet. The next run continues the update, as after an interruption.
+        """
         previous = self.context.files.previous()
         if previous is not None and self._is_written(previous):
             self.context.files.drop_previous()
@@ -121,7 +128,7 @@ class Rollback:
         )
 
     def _is_written(self, previous: _instance.PreviousFiles) -> bool:
-        """Whether the files on disk are the previous ones."""
+        """Return whether the environment file, release link and unit on disk equal the saved previous ones."""
         files = self.context.files
         return (previous.environment, previous.release, previous.unit) == (
             files.read(_instance.ENVIRONMENT),
@@ -130,7 +137,10 @@ class Rollback:
         )
 
     def _obstacle(self, previous: _instance.PreviousFiles) -> str:
-        """Why the previous release must not run again: the cluster may have been upgraded to a newer minor version."""
+        """Return why the previous release must not run again, or an empty string if it may.
+
+        The reason is that the cluster has been, or may have been, upgraded to a newer minor version.
+        """
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""
         desired = Version.parse_or_none(self.request.version)
@@ -144,13 +154,16 @@ class Rollback:
         observed = self.context.check_endpoints(self.servers.known([local, *peers]), CHECK_TIMEOUT)
         newest = cluster_version(observed)
         if newest is None:
-            # A single member has no others to agree with, and of members that start together none is healthy yet. If it
-            # is too late after all, the previous release refuses to start.
+            # A single member has no peers to ask, and members that start together are not healthy yet. If the cluster
+            # was upgraded after all, the previous release refuses to start.
             return "no other member reported the cluster's version" if peers and self.request.wait_for_quorum else ""
         return "" if newest[:2] <= before[:2] else f"the cluster has been upgraded to {newest.line}, it is {before}"
 
     def _roll_back(self, previous: _instance.PreviousFiles) -> tuple[str, bool]:
-        """Restore the previous files, restart, and wait until healthy; the outcome, and whether it is healthy."""
+        """Restore the previous files and data location, restart the server, and wait until it is healthy.
+
+        Return a sentence about the outcome, and whether the server is healthy.
+        """
         context = self.context
         self.relocation.go_back(previous.variables)
         context.files.roll_back()
@@ -176,6 +189,7 @@ class Rollback:
         return f"Rolled back: the previous configuration is running and healthy (process {process.pid}).", True
 
     def _run_previous(self, previous: _instance.PreviousFiles | None) -> None:
+        """Return the server to its previous supervisor if it had one, otherwise restart the service."""
         if previous is not None and previous.keeper is not None:
             self.context.keepers.restore(previous.keeper)
         else:
@@ -184,6 +198,7 @@ class Rollback:
     def _error(
         self, failure: NotHealthy, log: tuple[str, ...], outcome: str, *, remedy: str, rolled_back: bool = False
     ) -> ServerFailed:
+        """Build the error for a failed update, with the failure, the ``outcome``, the log and the actions so far."""
         return ServerFailed(
             f"{failure.described(self.context.service.name, log)} {outcome}".rstrip(),
             remedy=remedy,
@@ -196,6 +211,7 @@ class Rollback:
         )
 
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
+        """Choose the remedy for a failed update, based on the kind of failure and the server's log."""
         if self.request.failed_peers:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."
         name = self.request.environment.get("ETCD_NAME", "")

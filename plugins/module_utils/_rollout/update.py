@@ -2,10 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One atomic update of one server: gate, leadership transfer, write, restart, wait until healthy, or roll back.
+"""Update one server atomically.
 
-What to do is always derived from the host's state, so an update that was killed at any point is completed by running it
-again. Its only trace is ``previous/`` (see ``_deployment/files``), which holds the last healthy configuration.
+An update passes the quorum gate, transfers the leadership, writes the files, restarts the server, and waits until the
+server is healthy. If the server fails, the update is rolled back.
+
+Each action is derived from the host's state, so an update that was killed at any point is completed by running it
+again. Its only record is ``previous/`` (see ``_deployment/files``), which holds the last healthy configuration.
 """
 
 from __future__ import annotations
@@ -43,14 +46,14 @@ def _parent_of(path: str) -> str:
 
 
 def _where_unmanaged(process: ObservedProcess) -> dict[str, str]:
-    """The directories of a server that something else runs, as settings."""
+    """Return ``ETCD_DATA_DIR`` and, if it is separate, ``ETCD_WAL_DIR`` of a running unmanaged server."""
     data, log = data_of(process)
     return {"ETCD_DATA_DIR": data, **({"ETCD_WAL_DIR": log} if log else {})}
 
 
 @dataclasses.dataclass(frozen=True)
 class _HostState:
-    """The host before the update. ``pending`` are the changes that need a restart."""
+    """The state of the host before the update. ``pending`` are the changes that need a restart."""
 
     service: ObservedService
     unit: str | None
@@ -61,12 +64,16 @@ class _HostState:
 
     @property
     def keeper(self) -> Keeper | None:
-        """What runs the server in a container, or would start it there again."""
+        """The supervisor that runs the server in a container, or would start it again. ``None`` if there is none."""
         return self.process.keeper if self.process is not None else self.service.keeper
 
 
 class ServerUpdate:
-    """``phase``: ``turn`` (everything), ``start`` (everything but the wait for health) or ``wait`` (only that)."""
+    """The update of one server.
+
+    ``phase`` is ``turn`` for the whole update, ``start`` for everything except the wait until the server is healthy, or
+    ``wait`` for only that wait.
+    """
 
     def __init__(
         self, context: Context, request: UpdateRequest, *, phase: str = "turn", check_mode: bool = False
@@ -91,10 +98,10 @@ class ServerUpdate:
         )
 
     def run(self) -> UpdateResult:
-        """Carry it out.
+        """Bring the server to its desired state, starting or restarting it if necessary, and return what was done.
 
-        :raises Refused: it is not safe; nothing was changed.
-        :raises ServerFailed: the server did not become healthy; the message contains whether it was rolled back.
+        :raises Refused: the update is not safe. Nothing was changed.
+        :raises ServerFailed: the server did not become healthy. The message says whether it was rolled back.
         """
         with self._context.lock:
             host = self._observe_when_startable()
@@ -127,6 +134,7 @@ class ServerUpdate:
         return self._observe()
 
     def _observe(self) -> _HostState:
+        """Observe the service, process, files and data, and record the pending changes and the diff in the result."""
         context, request = self._context, self._request
         service = context.service.observed()
         process = context.observe(service.main_pid)
@@ -143,7 +151,7 @@ class ServerUpdate:
                 request.unit, unit, service, process, interrupted=files.previous
             )
             if request.action == "bootstrap" and request.bootstrap is not None and not data.initialised:
-                # It still waits for other members, and with outdated bootstrap settings for the wrong ones.
+                # The server is still waiting for other members, and outdated bootstrap settings name the wrong members.
                 first = {**request.environment, **request.bootstrap}
                 pending_keys = {change.key for change in pending}
                 every = _environment.changes(process.environment, first, ignore=())
@@ -155,6 +163,7 @@ class ServerUpdate:
         return host
 
     def _record_diff(self, host: _HostState) -> None:
+        """Record the environment, release, unit and bootstrap settings that differ in ``before`` and ``after``."""
         request = self._request
         present_and_desired: dict[str, tuple[t.Any, t.Any]] = {
             "environment": (host.files.environment or {}, _environment.redact(request.environment)),
@@ -169,13 +178,19 @@ class ServerUpdate:
                 self._result.before[key], self._result.after[key] = present, desired
 
     def _changes_release(self, host: _HostState) -> bool:
-        """Whether the desired release is not the one that is linked, or not the one that runs."""
+        """Return whether the linked release or the running executable differs from the desired release."""
         return host.files.release != self._request.release or any(change.key == "executable" for change in host.pending)
 
     def _needs_restart(self, host: _HostState) -> bool:
+        """Return whether the server is running and has changes that need a restart."""
         return host.process is not None and bool(host.pending)
 
     def _validate(self, host: _HostState) -> None:
+        """Check that the update is safe, before anything is changed.
+
+        :raises Refused: the plan is outdated, the data is missing or belongs to another member, the server is drained,
+            or the server could not start as desired.
+        """
         self._refuse_outdated_plan(host)
         request, data = self._request, host.data
         if data.initialised and request.member_id and data.member_id and data.member_id != request.member_id:
@@ -215,7 +230,10 @@ class ServerUpdate:
             raise Refused(f"{host.service.name} {what}, which it did not when the plan was made.", remedy="Run again.")
 
     def _refuse_outdated_plan(self, host: _HostState) -> None:
-        """Refuse to undo what another run has done since then. This one may have removed a member through this host."""
+        """Raise ``Refused`` if the update would undo a change that another run has made since this run's plan.
+
+        This run's own changes are ignored: it may have removed a member through this host.
+        """
         seen, run = self._request.last_change, self._request.run
         changes = [change for change in host.files.past_changes if not (run and change.run == run)]
         differs = {"environment", "release"} & self._result.before.keys()
@@ -226,7 +244,10 @@ class ServerUpdate:
             )
 
     def _validate_ports(self, host: _HostState) -> None:
-        """Ports on which the server already listens are its own, whichever process publishes them for it."""
+        """Raise ``Refused`` if another process listens on a port that the server needs.
+
+        Ports that the server already uses are not checked, because another process may publish them for the server.
+        """
         request, own = self._request, set()
         if host.process is not None:
             own = {port for _host, port in listen_addresses(host.unit or "", host.process.environment)}
@@ -239,7 +260,10 @@ class ServerUpdate:
             )
 
     def _validate_program(self, host: _HostState) -> None:
-        """Check the program's actual version before it starts: a newer one may upgrade the data for good."""
+        """Raise ``Refused`` unless the binary that is about to start reports the desired version.
+
+        A newer binary could upgrade the data irreversibly.
+        """
         request = self._request
         programs = self._context.programs
         if (host.process is not None and not self._changes_release(host)) or not programs.exist(request.release):
@@ -260,7 +284,13 @@ class ServerUpdate:
     # --- 2 to 5: gate, transfer leadership, write, start ---
 
     def _prepare(self, host: _HostState) -> _HostState:
-        """Everything up to the start; returns the host's state, which changes if the previous release ran once more."""
+        """Write the files, and start or restart the server if necessary, after the quorum gate.
+
+        Roll back on failure.
+
+        Return the host's state, which differs from ``host`` if the previous release was restarted to take a raft
+        snapshot.
+        """
         self._finish_interrupted(host)
         self._prepare_version_change(host)
         restarts = self._needs_restart(host)
@@ -281,7 +311,7 @@ class ServerUpdate:
         try:
             if (host.data.snapshot_index or 0) < self._request.snapshot_index:
                 host = self._take_snapshot(host)
-                # It is healthy now, so stopping it again needs the gate, even if it was down before.
+                # The server is healthy now, so stopping it again needs the gate, even if it was down before.
                 self._pass_gate(host)
             self._move_data(host)
             self._write(host)
@@ -293,18 +323,18 @@ class ServerUpdate:
         return host
 
     def _is_unmanaged(self, host: _HostState) -> bool:
-        """Whether something else has run this server, and can do so again."""
+        """Return whether another tool has run this server with its data, and could run it again after a rollback."""
         if not host.data.initialised or host.files.environment is not None or host.files.bootstrap is not None:
             return False
         if host.process is not None or host.keeper is not None:
             return True
-        # That of a package may never have run it.
+        # The unit of a distribution package may never have run the server.
         return host.unit is not None and not self._context.files.are_read_by(host.unit) and not host.data.restored
 
     def _prepare_version_change(self, host: _HostState) -> None:
-        """Prepare the cluster for another version, if that changes.
+        """Enable or cancel a downgrade as requested, or wait until the cluster version allows a new release.
 
-        :raises Refused: it is not ready within ``gate_timeout``.
+        :raises Refused: the cluster is not ready within ``gate_timeout``.
         """
         request = self._request
         starts = host.process is None or self._needs_restart(host)
@@ -328,6 +358,7 @@ class ServerUpdate:
                 change.wait_for_upgrade(desired)
 
     def _take_snapshot(self, host: _HostState) -> _HostState:
+        """Restart the previous release so that it takes a raft snapshot, and return the host's new state."""
         self._record(f"restart {host.service.name} with its previous release to take a raft snapshot")
         if self._check_mode:
             return host
@@ -337,10 +368,12 @@ class ServerUpdate:
         return dataclasses.replace(host, process=process, pending=self._desired.differs(process), data=data)
 
     def _move_data(self, host: _HostState) -> None:
+        """Stop the server and transfer its data, if the desired directories differ from the current directories."""
         moves = self._relocation.validate(host.data)
         if moves and not self._check_mode:
             if host.files.release is None:
-                # The server of another tool. If this run is killed now, nothing else tells the next one the version.
+                # The server is unmanaged. If this run is killed now, the next run learns the version only from this
+                # link.
                 self._context.files.link_release(self._request.release)
             if host.process is not None:
                 self._gate.confirm()
@@ -349,17 +382,19 @@ class ServerUpdate:
             self._record(f"move {move}")
 
     def _start(self, host: _HostState) -> None:
+        """Start or restart the service without waiting for health. Stop an unmanaged server's supervisor first."""
         down = host.process is None and host.service.state in {"inactive", "failed"}
         if host.keeper is not None:
             self._record(f"let {host.keeper} stop its server for good")
         self._record(f"{'start' if down else 'restart'} {host.service.name}")
         if self._check_mode:
             return
-        # The lock only guards stopping a server. Moving the data has stopped it, and a single member's lock with it.
+        # The lock only guards stopping a server. Moving the data has already stopped the server, and in a cluster of
+        # one member that has also ended the lock.
         if host.process is not None and self._context.observe(host.process.pid) is not None:
             self._gate.confirm()
         if host.keeper is not None:
-            # The unit could not start beside it.
+            # The unit cannot start while the supervisor's server is running.
             pid = host.process.pid if host.process is not None else 0
             self._result.notes += self._context.keepers.stop(host.keeper, pid, self._context.lock.renew)
         if down:
@@ -368,7 +403,10 @@ class ServerUpdate:
             self._context.service.restart()
 
     def _finish_interrupted(self, host: _HostState) -> None:
-        """If an update was killed after its server had become healthy, that server is what to roll back to."""
+        """Complete a killed update if its server is running with the written files and is healthy.
+
+        That configuration then becomes the target of the next rollback.
+        """
         files = host.files
         if not files.previous or host.process is None or files.environment is None or files.release is None:
             return
@@ -385,13 +423,16 @@ class ServerUpdate:
             self._record("complete an interrupted update")
 
     def _pass_gate(self, host: _HostState) -> None:
+        """Wait at the quorum gate if the server is running and its restart needs the gate. Skipped in check mode."""
         if host.process is not None and not self._check_mode and self._waits_for_quorum(host):
             self._gate.wait(host.process.environment, host.data.member_id)
 
     def _waits_for_quorum(self, host: _HostState) -> bool:
-        """Whether a restart must pass the gate.
+        """Return whether a restart must pass the quorum gate.
 
-        :raises Refused: it must, but other members restart at the same time.
+        It must if the request says so, or if the plan did not expect a restart but the server may be healthy.
+
+        :raises Refused: the server may be healthy, but other members restart at the same time.
         """
         request = self._request
         if request.wait_for_quorum:
@@ -409,7 +450,10 @@ class ServerUpdate:
         return local.may_be_healthy
 
     def _running_version(self, host: _HostState) -> str:
-        """The version of the running server, or of the installed release; decides whether a rollback is possible."""
+        """Return the version of the running server, else of the linked release, else an empty string.
+
+        This version later decides whether a rollback is possible.
+        """
         if host.process is not None:
             with contextlib.suppress(ClientError, InvalidInput):
                 return self._servers.client(local_url(host.process.environment)).versions(timeout=CHECK_TIMEOUT).server
@@ -418,7 +462,11 @@ class ServerUpdate:
         return self._context.programs.version(host.files.release)
 
     def _write(self, host: _HostState) -> None:
-        """Write what differs, ``bootstrap.env`` first: ``etcd.env`` without it means that the member has formed."""
+        """Bring the user, directories, release link, unit and other files to their desired state, without a restart.
+
+        ``bootstrap.env`` is written before ``etcd.env``, because ``etcd.env`` alone means that the member has completed
+        its first start.
+        """
         context, request, files = self._context, self._request, self._context.files
         dry = self._check_mode
         if not dry:
@@ -451,6 +499,7 @@ class ServerUpdate:
             self._result.notes += [] if dry else context.keepers.retire(host.service.keeper)
 
     def _write_bootstrap(self, host: _HostState) -> None:
+        """Write ``bootstrap.env`` before a member's first start, or remove it on request if the member has data."""
         desired, files = self._request.bootstrap, self._context.files
         stays_unformed = not host.data.initialised or host.files.bootstrap is not None
         if desired and stays_unformed and files.write_bootstrap(desired):
@@ -459,6 +508,7 @@ class ServerUpdate:
             self._record(f"remove {files.path(_instance.BOOTSTRAP)}, as there is data to start from")
 
     def _write_user(self) -> None:
+        """Create the server's system user if it is missing."""
         owner = self._context.owner
         if not owner.missing():
             return
@@ -467,6 +517,10 @@ class ServerUpdate:
         self._record(f"create the system user {owner.user}")
 
     def _write_directories(self, host: _HostState) -> None:
+        """Create the data and WAL directories, or correct their owner and permissions.
+
+        If the server is down and its data directory has no complete WAL, move that directory aside first.
+        """
         context, request = self._context, self._request
         if host.process is None and host.data.state == "incomplete":
             if self._check_mode:
@@ -489,6 +543,13 @@ class ServerUpdate:
     # --- 6 and 7: wait, then remove what is no longer needed ---
 
     def _finish(self, host: _HostState) -> None:
+        """Wait until the server is healthy and clean up, or roll back if it fails.
+
+        After ``return_after`` seconds, only mark the result as ``waiting``.
+
+        :raises Refused: in the phase ``wait``, the update has not started, or another run has changed the settings.
+        :raises ServerFailed: the server did not become healthy.
+        """
         old = host.process.pid if host.process is not None and self._needs_restart(host) else 0
         if self._phase == "wait" and not self._context.files.has_previous() and old:
             raise Refused(
@@ -517,7 +578,8 @@ class ServerUpdate:
         self._clean_up()
 
     def _clean_up(self) -> None:
-        # previous/ first: while it exists, a healthy server could be mistaken for a failed first start
+        """Remove what a healthy server no longer needs: old data directories, ``previous/`` and ``bootstrap.env``."""
+        # Remove previous/ first: while it exists, a healthy server could be mistaken for a failed first start.
         files = self._context.files
         if not self._check_mode:
             self._relocation.finish()
@@ -529,6 +591,7 @@ class ServerUpdate:
             self._record("complete an interrupted update" if self._phase == "turn" else "wait until healthy")
 
     def _predict_finish(self, host: _HostState) -> None:
+        """Record, for check mode, the actions that would follow once the server is healthy."""
         if self._request.disarm:
             self._record("disarm NOSPACE if every member has space")
         if host.process is None or self._needs_restart(host):
@@ -540,4 +603,5 @@ class ServerUpdate:
                 self._clean_up()
 
     def _record(self, action: str) -> None:
+        """Add an action to the result, which marks the result as changed."""
         self._result.actions.append(action)

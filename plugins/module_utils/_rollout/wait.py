@@ -34,7 +34,8 @@ from .._machine.systemd_jobs import queued_text
 from .._machine.waiting import Waiting
 from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest
 
-PROBE = 0.25  # seconds for the first health check; the next ones get more, since distant members take longer
+# The timeout of the first health check. Later checks have longer timeouts, because distant members answer more slowly.
+PROBE = 0.25
 FIRST_PAUSE, LAST_PAUSE = 0.05, 0.25
 NOOP_INTERVAL = 2.0  # seconds
 IDLE = 2.0  # seconds; systemd may report "inactive" until it carries out a start
@@ -46,13 +47,13 @@ _HEALTH = "the server to become healthy"
 
 
 def logged_since(context: Context, moment: float) -> tuple[str, ...]:
-    """The relevant lines of the server's log since then (epoch)."""
+    """Return the relevant lines that the server has logged since the Unix time ``moment``."""
     return relevant_lines(context.service.log(since=moment, lines=_READ_LINES))
 
 
 @dataclasses.dataclass(frozen=True)
 class ExpectedProcess:
-    """The process to wait for. ``unmanaged``: any process will do, as its configuration is not ours."""
+    """The process to wait for. With ``unmanaged``, any process matches, because another tool configures it."""
 
     environment: t.Mapping[str, str]
     executable: str = ""
@@ -61,6 +62,7 @@ class ExpectedProcess:
     unmanaged: bool = False
 
     def differs(self, process: ObservedProcess) -> tuple[Change, ...]:
+        """Return how a process differs in flags, environment and executable. The result is empty if it matches."""
         if self.unmanaged:
             return ()
         changes = [*flag_changes(process), *_environment.changes(process.environment, self.environment)]
@@ -71,9 +73,10 @@ class ExpectedProcess:
 
 
 class NotHealthy(Exception):
-    """The server did not become healthy. ``alive``: its process runs.
+    """The server did not become healthy.
 
-    ``since`` is when the previous process ended (epoch, 0 if unknown): earlier log lines are not about this one.
+    ``alive`` is whether its process is running. ``since`` is the Unix time at which the previous process ended, or 0 if
+    that is unknown. Earlier log lines belong to the previous process.
     """
 
     def __init__(self, reason: str, *, alive: bool, since: float = 0.0) -> None:
@@ -83,7 +86,7 @@ class NotHealthy(Exception):
         self.since = since
 
     def described(self, service: str, log: t.Sequence[str]) -> str:
-        """What has failed, and what etcd has logged about it."""
+        """Return sentences that say why the service is not healthy, and summarize what etcd has logged."""
         logged = summary(log)
         text = f"{service} did not become healthy: {self.reason.rstrip('.')}."
         return f"{text} etcd logged: {logged}." if logged else text
@@ -104,12 +107,15 @@ class RejectsLeader(NotHealthy):
 
 
 class StillWaiting(Exception):
-    """The server runs, but is not healthy yet. The text is how far it is, empty if nothing moves."""
+    """The server is running but not yet healthy. The message describes its progress, and is empty without progress."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Wait:
-    """Waits for one server, and renews the lock meanwhile. ``commits_noops``: see ``_commit_noop``."""
+    """The wait for one server, during which the cluster lock is renewed.
+
+    With ``commits_noops``, another member regularly commits an entry during the wait (see ``_commit_noop``).
+    """
 
     context: Context
     request: UpdateRequest
@@ -119,15 +125,16 @@ class Wait:
     def until_healthy(
         self, expected: ExpectedProcess, *, old: int, return_after: float = 0.0
     ) -> tuple[ObservedProcess, str]:
-        """Wait for the expected process to be healthy; return it with its member ID, empty if unknown.
+        """Wait until the expected process is healthy.
 
-        ``old`` is the PID of the process that ends first, or 0.
+        Return the process and its member ID, which is empty if unknown.
 
-        Before it answers, etcd receives and reads all keys. The timeout is for a server that makes no progress with
-        that. The time in systemd's queue has a timeout of its own.
+        Before etcd answers, it receives and reads all keys. The timeout therefore applies to a server that makes no
+        progress with that work. The time in systemd's queue has a separate timeout.
 
-        :raises NotHealthy: it failed or timed out, or it cannot become healthy because ``failed_peers`` failed.
-        :raises StillWaiting: after ``return_after`` seconds, unless that is 0.
+        :param old: the PID of the previous process, which must exit first, or 0.
+        :raises NotHealthy: the server has failed or timed out, or cannot become healthy because of ``failed_peers``.
+        :raises StillWaiting: ``return_after`` seconds have passed, unless that is 0.
         """
         clock = self.context.clock
         began = last_noop = clock.monotonic()
@@ -198,6 +205,7 @@ class Wait:
         )
 
     def _waiting_for(self, awaited: str) -> Waiting:
+        """Start a new ``start_timeout`` period. ``awaited`` names what is being waited for."""
         return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER)
 
     def _failure(
@@ -215,12 +223,13 @@ class Wait:
         return NotHealthy(f"not healthy within {waiting.limit_seconds:g} s: {reason}", alive=alive, since=watch.since)
 
     def _useful_work(self, pid: int) -> float:
+        """Return a measure of the server's work on loading and receiving data, which grows while it makes progress."""
         data_dir = self.request.data_dir
         stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
         return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
 
     def _how_far(self) -> str:
-        """A new member receives all data as one file. Every server reads its data when it starts."""
+        """Describe how much of the leader's snapshot the server has received, or say that it reads its data."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
             return f"{name} reads its data"
@@ -229,10 +238,10 @@ class Wait:
         return f"{name} has received {size_text(received)}" + (f" of {size_text(whole)}" if whole else "")
 
     def _commit_noop(self) -> None:
-        """Let another member commit an entry that changes no key.
+        """Commit an entry that changes no key, by granting a short lease through another member. Ignore errors.
 
-        A new member that received a long history as one snapshot fails to publish itself ("too many requests") until it
-        applies another entry, which never comes in an idle cluster.
+        A new member that has received a long history as one snapshot fails to publish itself ("too many requests")
+        until it applies another entry, and an idle cluster has no further entries.
         """
         others = self.servers.known(self.request.peers)
         if others:
@@ -240,9 +249,11 @@ class Wait:
                 on_any(others, lambda client: client.lease_grant(TTL, timeout=LOGIN_TIMEOUT))
 
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
-        """Whether the server is healthy and a published member, with its member ID or the reason why not.
+        """Check once whether the server is healthy and listed as a started member.
 
-        :raises NotHealthy: waiting will not help.
+        Return ``(True, member ID)`` or ``(False, reason)``. The ID is empty if the user may not read it.
+
+        :raises NotHealthy: the server has the wrong version or member ID, so waiting will not help.
         """
         healthy, reason = self.servers.healthy(url, timeout)
         if not healthy:
@@ -259,7 +270,7 @@ class Wait:
                 (listed for listed in self.servers.members(url, self.request.peers) if listed.id == member_id), None
             )
         except (Unauthenticated, PermissionDenied):
-            # It is healthy; this user just may not read the rest.
+            # The server is healthy, but this user may not read its status.
             return True, ""
         except ClientError as error:
             return False, error.message
@@ -271,7 +282,7 @@ class Wait:
 
     @staticmethod
     def _member_id(client: Client) -> str:
-        """Empty for a learner with authentication enabled: learners accept no logins."""
+        """Return the server's member ID, or an empty string for a learner, which accepts no logins."""
         try:
             return client.status(timeout=LOGIN_TIMEOUT).member_id
         except ForVoters:
@@ -279,7 +290,10 @@ class Wait:
 
 
 class _Rejection:
-    """Checks now and then whether the server rejects the leader's entries. ``term`` is the leader's if so, else 0."""
+    """A periodic check of whether the server rejects the leader's raft entries.
+
+    ``term`` is the leader's raft term if the server rejects them, otherwise 0.
+    """
 
     def __init__(self, wait: Wait) -> None:
         self._wait = wait
@@ -300,10 +314,11 @@ class _Rejection:
 
 
 class _Watch:
-    """Follows the service's main process to detect early that it keeps exiting.
+    """A monitor of the service's main process, which detects early that the process keeps exiting.
 
-    ``failed`` is the reason, once that is certain. ``old`` is the process that ends first, ``since`` when it ended.
-    ``queued_behind`` are the units that systemd waits for before it starts the service, ``None`` if no start is queued.
+    ``failed`` is the reason once a failure is certain. ``old`` is the PID of the previous process, which must exit
+    first, and ``since`` is the time of that exit. ``queued_behind`` are the units that systemd waits for before it
+    starts the service, or ``None`` if no start is queued.
     """
 
     def __init__(self, context: Context, *, old: int) -> None:
@@ -325,7 +340,10 @@ class _Watch:
         return bool(self._old) and not self.since
 
     def step(self) -> ObservedProcess | None:
-        """The new main process, if it runs. Calls the service manager only if necessary."""
+        """Poll once, and return the new main process, or ``None`` if it is not running yet.
+
+        Also count exits and update ``failed``. The service manager is queried only if the known process is gone.
+        """
         if self.stopping:
             if self._context.observe(self._old) is not None:
                 return None
@@ -354,7 +372,7 @@ class _Watch:
         return None
 
     def _note_failure(self, observed: ObservedService, *, had_process: bool) -> None:
-        """Set ``failed`` if a service without a main process will not get one."""
+        """Set ``failed`` if the service has no main process and will not start one."""
         if observed.queued:
             self._idle_since = None
         elif observed.state == "failed":
@@ -368,13 +386,14 @@ class _Watch:
                 self.failed = "it did not stay up"
 
     def _count_restarts(self, restarts: int) -> None:
-        """Notice that something fails which the unit runs before the server."""
+        """Set ``failed`` if systemd has restarted the service twice, as when a command before the server fails."""
         if self._restarts is None:
             self._restarts = restarts
         if restarts - self._restarts >= MAX_EXITS:
             self.failed = f"it failed to start {MAX_EXITS} times"
 
     def _exited(self) -> None:
+        """Count an exit of the server, and set ``failed`` at the second exit."""
         self._exits += 1
         if self._exits >= MAX_EXITS:
             self.failed = f"it exited {self._exits} times"

@@ -204,7 +204,7 @@ def obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
     for identifier in coming:
         row = rows.get(identifier)
         if row is None:
-            found.append(f"{identifier} is no member")
+            found.append(f"{identifier} is not a member")
         elif not row.healthy:
             found.append(f"{row.label} is not healthy ({row.problem.rstrip('.') or row.role})")
         # With authentication, the lag is unknown. But a health check waits until the member has caught up.

@@ -234,8 +234,11 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
     return MemberChange(
         "wait",
         member.id,
-        reason=f"The cluster cannot spare {member.label} until it listens on its new peer URLs: {verdict.reason}.",
-        remedy=f"{_heal(now)} To do it all the same, set allow_downtime to true: writes then stop meanwhile.".lstrip(),
+        reason=f"The cluster could lose its quorum until {member.label} listens on its new peer URLs: "
+        f"{verdict.reason}.",
+        remedy=(
+            f"{_heal(now)} To proceed anyway, set allow_downtime to true: writes stop until the member is back."
+        ).lstrip(),
     )
 
 
@@ -289,7 +292,7 @@ def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[st
         learners = ", ".join(f"{row.label} ({row.id})" for row in now.rows if row.is_learner) or "unknown"
         return (
             f"The cluster has the maximum number of learners: {learners}.",
-            "Promote or remove one first, or raise max-learners on every member (3.6 and newer).",
+            "Promote or remove a learner first, or raise max-learners on every member (3.6 and newer).",
         )
     if "in sync with leader" in reason:
         return (

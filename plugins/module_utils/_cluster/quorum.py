@@ -111,7 +111,7 @@ def gate(
         peers = ", ".join(f"{member.label} ({','.join(member.peer_urls)})" for member in up)
         reason = f"without it, the other members cannot reach each other: {peers}"
     elif len(others) < needed:
-        reason = "a cluster of two voters can spare neither"
+        reason = "a cluster of two voters needs both for its quorum"
     else:
         reason = f"{needed} other voters must be healthy, not healthy: {', '.join(down)}"
     return Verdict(allow_downtime, reason, downtime=allow_downtime)

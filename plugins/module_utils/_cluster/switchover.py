@@ -164,6 +164,6 @@ class Switchover:
         """Build the error for a switchover that has timed out before ``change``, including the last ``problem``."""
         reason = f" {problem.message}" if problem is not None else ""
         return Refused(
-            f"The change of data centers was not finished within {timeout:g} s; the next change is: {change}.{reason}",
-            remedy="Run the same command again: it goes on from there.",
+            f"The switchover did not finish within {timeout:g} s; the next change is: {change}.{reason}",
+            remedy="Run the same command again to continue the switchover.",
         )

@@ -168,8 +168,8 @@ def check_url(url: str) -> str:
     parts = http_parts(url)
     if parts is None or not parts.path.strip("/") or parts.query or parts.fragment or "@" in parts.netloc or " " in url:
         raise InvalidInput(
-            f"{shown(url)!r} is not a valid URL of a registry or token.",
-            remedy="Use http://HOST:PORT for a registry, http://HOST:PORT/PATH/TOKEN for a token.",
+            f"{shown(url)!r} is not a valid URL of a discovery service or token.",
+            remedy="Use http://HOST:PORT for a discovery service, or http://HOST:PORT/PATH/TOKEN for a token.",
         )
     return url
 

@@ -24,7 +24,7 @@ def seconds_of(text: str) -> int:
     """
     match = re.match(r"([1-9][0-9]{0,5})([mhdw])\Z", text.strip())
     if match is None:
-        raise ValueError(f"{text!r} is not a length of time such as 12h or 7d")
+        raise ValueError(f"{text!r} is not a duration such as 12h or 7d")
     return int(match.group(1)) * _UNITS[match.group(2)]
 
 
@@ -58,9 +58,12 @@ def moment_of(text: str) -> float | None:
         raise ValueError(f"{text} is not a time: {error}") from error
     moment, other = time.timestamp(), time.replace(fold=1).timestamp()
     if moment < other:
-        raise ValueError(f"{text} was twice in the local time: write {utc_text(moment)} or {utc_text(other)}")
+        raise ValueError(
+            f"{text} occurs twice in local time, because clocks were set back: write {utc_text(moment)} or "
+            f"{utc_text(other)}"
+        )
     if moment > other:
-        raise ValueError(f"{text} was never in the local time, as clocks were set forward. Write it in UTC, with a Z")
+        raise ValueError(f"{text} does not exist in local time (clocks were set forward). Write it in UTC, with a Z")
     return moment
 
 

@@ -43,28 +43,26 @@ KINDS = {
         "Set etcd_data_dir to a directory outside its volumes, such as /var/lib/etcd, and run quorum.etcd.site.",
     ),
     "open-files-high": Kind(
-        "the limit of open files is close",
-        "Let the clients with the most connections close some, or raise the limit of the service.",
+        "the server is close to its limit of open files",
+        "Reduce the connections of the clients that have the most, or raise the limit of the service.",
     ),
     "memory-high": Kind("memory is almost used up", "Give it more memory, or move other programs to other machines."),
-    "processors-busy": Kind(
-        "the processors are busy", "Give it more processors, or move other programs to other machines."
-    ),
+    "processors-busy": Kind("the CPUs are busy", "Give it more CPUs, or move other programs to other machines."),
     "package-scripts": Kind(
-        "a package could stop the server, or delete its data or program",
-        "Run quorum.etcd.site, which prevents that. If the package is still named, read the guide on adoption.",
+        "a package could stop the server, or delete its data or binary",
+        "Run quorum.etcd.site, which prevents that. If the package is still reported, read the guide on adoption.",
     ),
-    "disk-slow": Kind("the disk is slow", "Give etcd a faster disk, or one of its own."),
+    "disk-slow": Kind("the disk is slow", "Give etcd a faster disk, or a dedicated disk."),
     "network-slow": Kind(
         "the network between members is slow",
         "Set heartbeat-interval to more than the round trip, and election-timeout to ten times as much.",
     ),
     "leader-unstable": Kind(
         "the leader often changes",
-        "Look for a slow disk or network, and for busy processors on its machine. A change counts for an hour.",
+        "Look for a slow disk or network, and for busy CPUs on the leader. Changes are counted for an hour.",
     ),
     "member-lags": Kind(
-        "the member lags behind the leader", "Give it the same disk, network and processors as the others."
+        "the member lags behind the leader", "Give it the same disk, network and CPUs as the other members."
     ),
     "clock-differs": Kind("the clock differs", "Synchronize the clocks of all members, for example with chrony."),
     "history-kept": Kind("the history is not compacted", "Set auto-compaction-retention, for example to 1h."),

@@ -184,7 +184,7 @@ def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = F
         if not after.usable or after.size != size:
             raise Refused(
                 f"{describe(after)}, although it was just created for {size} members.",
-                remedy="Run again to create another one.",
+                remedy="Run again to create another token.",
                 **facts(after),
             )
         return TokenChange(True, None, after)
@@ -217,7 +217,7 @@ def remove(registry: TokenRegistry, token: str, *, check_mode: bool = False) -> 
         raise Refused(
             f"{before.url or token} is not a discovery token and was not removed: it has no size, and contains "
             "entries other than registrations of members.",
-            remedy="Set token to a single token, not to its registry.",
+            remedy="Set token to a single token, not to the directory that contains the tokens.",
         )
     if before.exists and (not check_mode or registry.protocol == "public"):
         with explaining_errors(registry, f"the discovery token {token}", "be removed"):
@@ -248,8 +248,10 @@ def explaining_errors(registry: TokenRegistry, token: str, verb: str) -> t.Itera
         if isinstance(error, PermissionDenied) and registry.protocol == "v3":
             remedy = f"Grant the user's role readwrite on the prefix /{PREFIX}/."
         elif isinstance(error, (Unreachable, Unavailable)):
-            remedy = remedy or "Start the registry, or correct endpoints."
-        where = "" if "://" in token else f" in the {registry.protocol} registry {', '.join(registry.endpoints)}"
+            remedy = remedy or "Start the discovery service, or correct endpoints."
+        where = (
+            "" if "://" in token else f" in the {registry.protocol} discovery service {', '.join(registry.endpoints)}"
+        )
         raise type(error)(
             f"{token[0].upper()}{token[1:]} cannot {verb}{where}: {error.message}", remedy=remedy, **error.details
         ) from error
@@ -264,6 +266,6 @@ def refuse_used(observed: ObservedToken) -> None:
         return
     raise Refused(
         f"{describe(observed)}. A token can only be used for one cluster.",
-        remedy="Use another token, or set none: one is then created.",
+        remedy="Use another token, or omit the token to create a new one.",
         **facts(observed),
     )

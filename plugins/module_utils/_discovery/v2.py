@@ -97,7 +97,7 @@ def no_response(url: str, reason: t.Any, seconds: float) -> ClientError:
             f"{url} has a certificate that is not trusted.",
             endpoint=url,
             remedy="Check ca_path, and that the certificate is valid for the URL's host. "
-            "Members only trust the certificate authorities of their system.",
+            "Members only trust the CAs in their system's trust store.",
         )
     if "timed out" in text:
         return Unreachable(f"{url} did not answer within {seconds:g} s.", endpoint=url)
@@ -179,15 +179,15 @@ class PublicRegistry(V2Registry):
             raise Unavailable(
                 f"{url} returned {status} instead of a token: {excerpt(body)}.",
                 endpoint=self.endpoints[0],
-                remedy="Check that this is a discovery service, try again later, or use your own registry.",
+                remedy="Check that this is a discovery service, try again later, or run your own discovery service.",
             )
         return check_url(token)
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
         """Raise ``InvalidInput``, because only the service can create a token or set its size."""
         raise InvalidInput(
-            f"{describe(observed)}. Only the discovery service can create one for {size} members.",
-            remedy="Set no token: one is then created.",
+            f"{describe(observed)}. Only the discovery service can create a token for {size} members.",
+            remedy="Omit the token to create a new one.",
         )
 
     def remove(self, token: str) -> None:
@@ -264,7 +264,7 @@ def _check_status(url: str, status: int, body: str) -> None:
     """
     if status not in _OK:
         kind = kind_of(status)
-        what = "does not belong to a registry with the protocol v2" if kind is NotFound else f"returned {status}"
+        what = "does not belong to a v2 discovery service" if kind is NotFound else f"returned {status}"
         raise kind(f"{url} {what}: {excerpt(body)}.", endpoint=url, remedy=_REMEDIES.get(kind, ""))
 
 

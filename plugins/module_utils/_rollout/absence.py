@@ -126,7 +126,7 @@ class Absence:
             log = logged_since(context, failure.since)
             raise ServerFailed(
                 failure.described(service.name, log),
-                remedy="Run quorum.etcd.site once its cause is removed.",
+                remedy="Fix the cause, then run quorum.etcd.site.",
                 log=list(log),
             ) from None
         self._result.pid = process.pid
@@ -155,7 +155,7 @@ class Absence:
         name = self._request.environment.get("ETCD_NAME", "this member")
         places = " and ".join(filter(None, (data.path, self._request.wal_dir)))
         return ServerFailed(
-            f"{name} does not run: its data in {places} is missing{since}.",
+            f"{name} is not running: its data in {places} is missing{since}.",
             remedy="Mount its disk if that is missing. Then run quorum.etcd.site: it starts the member, or says how to "
             "replace it.",
             log=[],

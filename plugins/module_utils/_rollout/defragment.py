@@ -124,7 +124,9 @@ def _refuse_without_space(database: str, status: Status, *, check_mode: bool) ->
     needed = status.db_size_in_use * 11 // 10 - _remove_abandoned_copies(directory, check_mode=check_mode)
     remedy = "Free space there."
     if _is_full(status):
-        remedy += " To take writes again at once, raise quota-backend-bytes in etcd_settings and run quorum.etcd.site."
+        remedy += (
+            " To accept writes again immediately, raise quota-backend-bytes in etcd_settings and run quorum.etcd.site."
+        )
     verify_free(directory, needed, "defragmenting", remedy=remedy)
 
 

@@ -149,8 +149,7 @@ class Gate:
         lock.renew()
         if not lock.held:
             raise Refused(
-                f"{self.request.name} was not restarted: the cluster-wide lock has expired, and another run may hold "
-                "it.",
+                f"{self.request.name} was not restarted: the cluster lock has expired, and another run may hold it.",
                 remedy="Run again.",
                 temporary=True,
             )
@@ -168,10 +167,10 @@ class Gate:
             )
         how = "run quorum.etcd.reboot with" if self.everyone else "set"
         return Refused(
-            f"The cluster cannot spare {self.request.name} now: {reason} {waited}.",
-            remedy="Restore the other members, or correct what keeps this host from asking them."
+            f"{self.request.name} cannot be stopped safely now: {reason} {waited}.",
+            remedy="Restore the other members, or fix what prevents this host from querying them."
             if unanswered
-            else f"Restore the other members, or {how} etcd_allow_downtime=true: writes then stop meanwhile.",
+            else f"Restore the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back.",
             temporary=True,
         )
 
@@ -197,7 +196,7 @@ class Gate:
                     remedy=error.remedy if isinstance(error, NoSpace) else _LOGIN,
                 ) from None
             self._lockless = True
-            self.result.notes.append(f"restarted without the cluster-wide lock: {error.message}")
+            self.result.notes.append(f"restarted without the cluster lock: {error.message}")
             return ""
         except ClientError as error:
             return error.message.rstrip(".")

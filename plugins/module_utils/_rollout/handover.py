@@ -74,10 +74,10 @@ class Handover:
         if former is None:
             if context.files.is_managed():
                 raise Refused(
-                    f"There is no former unit of {context.service.name}: it was not adopted, or by a version of the "
-                    "collection that did not keep the unit.",
-                    remedy="If this member has joined since the others were adopted, remove it first. Otherwise, "
-                    "nothing else can run it.",
+                    f"No previous unit of {context.service.name} is saved: it was not adopted, or was adopted by a "
+                    "version of the collection that did not keep the unit.",
+                    remedy="If this member joined after the others were adopted, remove it first. Otherwise, "
+                    "there is no unit to return it to.",
                 )
             return
         self._result.actions += [
@@ -125,7 +125,7 @@ class Handover:
         now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT))
         if before is not None and now is not None and now[:2] > before[:2]:
             raise Refused(
-                f"The former unit of {self._context.service.name} ran etcd {before}, which cannot read the data of "
+                f"The previous unit of {self._context.service.name} ran etcd {before}, which cannot read the data of "
                 f"{now.line} any more.",
                 remedy=f"Downgrade the cluster to {before.line} first, one minor version at a time.",
             )
@@ -136,9 +136,9 @@ class Handover:
             before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))
             if before and now - before:
                 raise Refused(
-                    f"The former unit of {self._context.service.name} listens for {who} with "
-                    f"{' and '.join(sorted(before))} only, and they use {' and '.join(sorted(now))}.",
-                    remedy="Bring TLS back to what it was: set etcd_tls to optional, then to "
+                    f"The previous unit of {self._context.service.name} listens for {who} with "
+                    f"{' and '.join(sorted(before))} only, but they now use {' and '.join(sorted(now))}.",
+                    remedy="Restore the previous TLS mode: set etcd_tls to optional, then to "
                     f"{'true' if 'https' in before else 'false'}, and run the playbook quorum.etcd.site after each.",
                 )
 
@@ -153,9 +153,9 @@ class Handover:
             untrusted = self._context.untrusted(others, former.listeners, lambda path: path)
             if untrusted:
                 raise Refused(
-                    f"With the certificates of its former unit, {self._context.service.name} could not connect to "
+                    f"With the certificates of its previous unit, {self._context.service.name} could not connect to "
                     f"{', '.join(untrusted)}: {next(iter(untrusted.values())).rstrip('.')}.",
-                    remedy="Replace the files that the former unit names by certificates of the present authority.",
+                    remedy="Replace the certificate files of the previous unit with certificates from the current CA.",
                 )
 
     def _stop(self, process: ObservedProcess | None) -> None:
@@ -186,14 +186,14 @@ class Handover:
         Return the error to raise.
         """
         log = logged_since(self._context, failure.since)
-        remedy = "Correct the former unit or its files. Certificates or addresses may have changed since."
+        remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
         if present == former.unit:
             outcome = "An interrupted run had already removed the unit of the collection."
             remedy = f"To run it as before, run the playbook quorum.etcd.site. {remedy}"
         else:
             outcome = self._start_again(present)
         return ServerFailed(
-            f"With its former unit, {failure.described(self._context.service.name, log)} {outcome}",
+            f"With its previous unit, {failure.described(self._context.service.name, log)} {outcome}",
             remedy=remedy,
             log=list(log),
         )

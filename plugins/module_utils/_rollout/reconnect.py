@@ -95,10 +95,10 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
         server.verify_running()
         if waiting.is_over(time.monotonic()):
             raise Refused(
-                "The members did not elect a leader, although this one tried to reach all of them at their present "
+                "The members did not elect a leader, although this member tried to reach all of them at their new "
                 "addresses.",
-                remedy="Check that the other members run, and that their peer ports are open. Certificates of your own "
-                f"must also be valid for the former addresses ({', '.join(former)}). Then run again.",
+                remedy="Check that the other members are running, and that their peer ports are open. Your own "
+                f"certificates must also be valid for the previous addresses ({', '.join(former)}). Then run again.",
             )
         time.sleep(_PAUSE)
 

@@ -107,7 +107,7 @@ class Rollback:
             elif previous.blank:
                 outcome = f"This was its first start: it was {state}, and its files were kept."
             elif obstacle:
-                outcome = f"The previous release cannot be restored: {obstacle}. The new one was {state}."
+                outcome = f"The previous release cannot be restored: {obstacle}. The new release was {state}."
             else:
                 outcome, rolled_back = self._roll_back(previous)
         except QuorumError as error:
@@ -157,7 +157,11 @@ class Rollback:
             # A single member has no peers to ask, and members that start together are not healthy yet. If the cluster
             # was upgraded after all, the previous release refuses to start.
             return "no other member reported the cluster's version" if peers and self.request.wait_for_quorum else ""
-        return "" if newest[:2] <= before[:2] else f"the cluster has been upgraded to {newest.line}, it is {before}"
+        return (
+            ""
+            if newest[:2] <= before[:2]
+            else f"the cluster has been upgraded to {newest.line}, and the previous release is {before}"
+        )
 
     def _roll_back(self, previous: _instance.PreviousFiles) -> tuple[str, bool]:
         """Restore the previous files and data location, restart the server, and wait until it is healthy.
@@ -224,7 +228,7 @@ class Rollback:
             return "If it does not answer at all, restart its service. Then run again."
         if damage(log) and name:
             return (
-                "The member's data is damaged or outdated. If the other members have a quorum, they have all of it: "
+                "The member's data is damaged or outdated. If the other members have a quorum, they have all the data: "
                 f"replace the member with {variable_option('etcd_replace_members', [name])}."
             )
         return "Fix the cause that etcd reports, then run again."

@@ -196,13 +196,13 @@ class ServerUpdate:
         if data.initialised and request.member_id and data.member_id and data.member_id != request.member_id:
             raise Refused(
                 f"{data.path} holds the data of member {data.member_id} of cluster {data.cluster_id}, but this server "
-                f"is to be member {request.member_id}.",
+                f"should be member {request.member_id}.",
                 remedy="Run again: another run may have started it meanwhile. If that is refused, too, stop "
                 f"{host.service.name} and move the directory aside: {data.aside_command}.",
             )
         if host.process is None and host.service.away:
             raise Refused(
-                f"{host.service.name} is stopped for a reboot of its machine, and no other run starts it before "
+                f"{host.service.name} is drained for a reboot of its machine, and no other run starts it before "
                 f"{moment_text(host.service.away)}.",
                 remedy="Run again once the machine has booted. If the run that stopped it was killed, run "
                 "quorum.etcd.reboot again.",
@@ -227,7 +227,9 @@ class ServerUpdate:
                 )
         if starts and request.action == "sync_files":
             what = "is down" if host.process is None else "needs a restart"
-            raise Refused(f"{host.service.name} {what}, which it did not when the plan was made.", remedy="Run again.")
+            raise Refused(
+                f"{host.service.name} {what}, which was not the case when the plan was made.", remedy="Run again."
+            )
 
     def _refuse_outdated_plan(self, host: _HostState) -> None:
         """Raise ``Refused`` if the update would undo a change that another run has made since this run's plan.
@@ -278,7 +280,7 @@ class ServerUpdate:
         if not version:
             raise Refused(
                 f"The etcd in {request.release} does not report its version.",
-                remedy="Install an etcd there that is built for this machine and that this user may execute.",
+                remedy="Install an etcd binary there that is built for this machine and that this user may execute.",
             )
 
     # --- 2 to 5: gate, transfer leadership, write, start ---

@@ -152,7 +152,9 @@ class Wait:
             if process is not None:
                 changes = expected.differs(process)
                 if changes:
-                    reason = "it runs with other settings than written: " + "; ".join(str(change) for change in changes)
+                    reason = "its settings differ from the written configuration: " + "; ".join(
+                        str(change) for change in changes
+                    )
                 else:
                     asked = clock.monotonic()
                     done, answer = self._probe(expected, local_url(process.environment), timeout)
@@ -232,7 +234,7 @@ class Wait:
         """Describe how much of the leader's snapshot the server has received, or say that it reads its data."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
-            return f"{name} reads its data"
+            return f"{name} is reading its data"
         peers = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT)
         whole = max((peer.status.db_size for peer in peers if peer.status is not None), default=0)
         return f"{name} has received {size_text(received)}" + (f" of {size_text(whole)}" if whole else "")

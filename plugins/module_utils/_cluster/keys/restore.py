@@ -123,7 +123,9 @@ def distinct(prefixes: t.Iterable[str]) -> list[bytes]:
     kept: list[bytes] = []
     for prefix in sorted(prefix.encode() for prefix in prefixes):
         if not prefix:
-            raise InvalidInput("A prefix is empty, and would match every key.", remedy="Name what the keys begin with.")
+            raise InvalidInput(
+                "A prefix is empty, and would match every key.", remedy="Give the prefix that the keys start with."
+            )
         if not kept or not prefix.startswith(kept[-1]):
             kept.append(prefix)
     return kept
@@ -248,13 +250,13 @@ class Restored:
 
 _TEXTS = {
     "created": "created",
-    "updated": "changed back",
+    "updated": "reset to the value in the snapshot",
     "deleted": "deleted",
-    "unleased": "without the lease that they had, so they do not expire",
-    "newer": "left with another value than in the snapshot",
-    "surplus": "left, which the snapshot does not have",
-    "conflicts": "left, as others have changed them meanwhile",
-    "oversized": "left, as they are larger than this cluster's max-request-bytes",
+    "unleased": "restored without their lease, so they do not expire",
+    "newer": "kept with a different value than in the snapshot",
+    "surplus": "kept, although the snapshot does not have them",
+    "conflicts": "skipped, because other clients changed them during the restore",
+    "oversized": "skipped, because they are larger than this cluster's max-request-bytes",
 }
 
 

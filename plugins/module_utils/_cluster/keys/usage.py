@@ -183,7 +183,7 @@ def text_of(result: t.Mapping[str, t.Any]) -> str:
         *_keys("LARGEST KEYS", "SIZE", [(entry["key"], size_text(entry["size"])) for entry in result["largest"]]),
         *_keys("MOST OFTEN WRITTEN", "WRITES", often),
         f"  leases: {result['leases']:,}, keys with a lease: {total['leased']:,}",
-        f"  file: {size_text(file['size'])}, of which a defragmentation gives {size_text(file['free'])} back",
+        f"  file: {size_text(file['size'])}, of which a defragmentation would free {size_text(file['free'])}",
     ]
     if history is None:
         lines[-1] += f", and after a compaction up to {size_text(max(file['size'] - total['size'], 0))}"

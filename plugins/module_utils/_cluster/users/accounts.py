@@ -93,7 +93,7 @@ class Accounts:
         if needed and any(map(_takes_root, calls)) and self._log_in("", "") != "off":
             raise Refused(
                 f"{user.name} would lose the role root, which it needs while authentication is on.",
-                remedy="Leave its role and its way to log in as they are"
+                remedy="Keep its role and its login method unchanged"
                 + ("." if user.name == ROOT else ", or log in as another user."),
             )
         # In check mode, an earlier task has not really created its roles.
@@ -149,7 +149,8 @@ class Accounts:
         """
         if not self._dry and self.enabled() != enabled:
             raise Rejected(
-                f"etcd accepted to {'enable' if enabled else 'disable'} authentication, and it is not so.",
+                f"etcd accepted the request to {'enable' if enabled else 'disable'} authentication, but it has not "
+                "taken effect.",
                 remedy="Something else may have changed it at the same time: run again.",
             )
 

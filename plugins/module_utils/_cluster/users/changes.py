@@ -108,8 +108,9 @@ def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls
         lost = sorted(set(roles) - set(user.roles)) if user.append else []
         if lost:
             raise Refused(
-                f"The user {user.name} must be made anew to log in another way, and has roles that are not named.",
-                remedy=f"Name all its roles, without append: {', '.join([*user.roles, *lost])}.",
+                f"The user {user.name} must be recreated to change its login method, and would lose roles that are not "
+                "listed.",
+                remedy=f"List all its roles, without append: {', '.join([*user.roles, *lost])}.",
             )
         calls.append(Call("UserDelete", {"name": user.name}))
         roles = None

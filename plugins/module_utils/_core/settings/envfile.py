@@ -94,7 +94,7 @@ def _checked(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
         if not _NAME.match(key):
             raise InvalidInput(
                 f"{key!r} is not a valid name of an environment variable.",
-                remedy="Use letters, digits and _, and no digit first.",
+                remedy="Use only letters, digits and _, and do not start with a digit.",
             )
         if unprintable(value):
             raise InvalidInput(f"The value of {key} contains control characters.", remedy="Remove them.")

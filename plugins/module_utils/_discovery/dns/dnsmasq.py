@@ -161,7 +161,8 @@ _CONNECT_LIMIT = 2.0
 # Matches the service, host name and port of each member's SRV record.
 _SERVERS = re.compile(r"(?m)^srv-host=(_etcd-server[^,]*),([^,]+),(\d+)")
 _OTHER_INVENTORY = (
-    "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records."
+    "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
+    "dnsmasq_records."
 )
 
 
@@ -342,7 +343,8 @@ class Dnsmasq:
             raise Refused(
                 f"This host already has a {unit} that the role did not install, and it does not serve DNS on port "
                 f"{self._port}.",
-                remedy="Configure it to use this port, or set dnsmasq_service to another name to install a second one.",
+                remedy="Configure it to use this port, or set dnsmasq_service to another name to install a second "
+                "dnsmasq.",
             )
         for holder in holders:
             address = conflicting_address(holder.addresses, listen)
@@ -402,7 +404,7 @@ class Dnsmasq:
             for server in restarted:
                 self._restart(server)
             os.unlink(kept)
-            raise Refused(f"{error.message} It has its previous configuration.", remedy=error.remedy) from error
+            raise Refused(f"{error.message} The previous configuration was restored.", remedy=error.remedy) from error
         os.unlink(kept)
 
     def _restart(self, server: Server) -> None:

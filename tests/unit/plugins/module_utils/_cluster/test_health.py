@@ -248,4 +248,4 @@ def test_what_keeps_votes_from_members() -> None:
     assert found[0] == "a9 has the alarm NOSPACE"
     assert found[1].startswith("n2 is 4,9")
     assert found[2].startswith("n3 is not healthy (")
-    assert found[3:] == ["a4 is no member"]
+    assert found[3:] == ["a4 is not a member"]

@@ -561,7 +561,7 @@ def test_remedies_for_members_that_are_down() -> None:
     pair = of(size=2)
     tried(
         "module_utils/_cluster/member_step.py",
-        "To do it all the same, set allow_downtime to true: writes then stop meanwhile.",
+        "To proceed anyway, set allow_downtime to true: writes stop until the member is back.",
         lambda: move(pair, "a2"),
         lambda: move(pair, "a2", allow_downtime=True),
     )
@@ -601,7 +601,7 @@ def test_remedies_for_what_etcd_rejects() -> None:
     larger.max_learners = 2
     tried(
         "module_utils/_cluster/member_step.py",
-        "Promote or remove one first, or raise max-learners on every member (3.6 and newer).",
+        "Promote or remove a learner first, or raise max-learners on every member (3.6 and newer).",
         lambda: wish(of(learner=True), ("learner", NEW)),
         lambda: wish(of(learner=True), ("voter", "a4"), ("learner", NEW)),
         lambda: wish(of(learner=True), ("absent", "a4"), ("learner", NEW)),

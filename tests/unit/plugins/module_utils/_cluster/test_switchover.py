@@ -165,7 +165,7 @@ def test_remedies() -> None:
 
     tried(
         "module_utils/_cluster/switchover.py",
-        "Run the same command again: it goes on from there.",
+        "Run the same command again to continue the switchover.",
         lambda: change(stuck, coming=["a4"]),
         again,
     )

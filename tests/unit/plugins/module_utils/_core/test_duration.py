@@ -48,10 +48,10 @@ def test_times_that_clocks_showed_twice_or_never_are_errors(monkeypatch: pytest.
     try:
         assert moment_of("2026-10-25 01:59") == moment_of("2026-10-24 23:59Z")
         assert moment_of("2026-10-25 03:00") == moment_of("2026-10-25 02:00Z")
-        with pytest.raises(ValueError, match=r"was twice .* write 2026-10-25T00:30:00Z or 2026-10-25T01:30:00Z"):
+        with pytest.raises(ValueError, match=r"occurs twice .* write 2026-10-25T00:30:00Z or 2026-10-25T01:30:00Z"):
             moment_of("2026-10-25 02:30")
         assert moment_of("2026-10-25 02:30+02:00") == moment_of("2026-10-25T00:30:00Z")
-        with pytest.raises(ValueError, match="2026-03-29 02:30 was never in the local time"):
+        with pytest.raises(ValueError, match="2026-03-29 02:30 does not exist in local time"):
             moment_of("2026-03-29 02:30")
         for moment, text in (
             (epoch_of("2026-10-24T23:59:59.5Z"), "2026-10-25T01:59:59.500"),

@@ -95,8 +95,8 @@ def test_a_registry_that_is_not_trusted() -> None:
 
     tried(
         "module_utils/_discovery/v2.py",
-        "Check ca_path, and that the certificate is valid for the URL's host. Members only trust the certificate "
-        "authorities of their system.",
+        "Check ca_path, and that the certificate is valid for the URL's host. Members only trust the CAs in their "
+        "system's trust store.",
         lambda: UrlHttp(opener, Connection())("GET", "https://192.0.2.1/t"),
         lambda: UrlHttp(opener, Connection(ca_path="own.crt"))("GET", "https://h/t"),
     )

@@ -177,7 +177,7 @@ def test_urls_that_cannot_be(url: str) -> None:
 )
 def test_services_that_give_no_token(status: int, body: str) -> None:
     service = PublicRegistry([SERVICE], lambda _method, _url, _form=None: (status, body))
-    with pytest.raises(Unavailable, match=f"in the public registry {SERVICE}") as failed:
+    with pytest.raises(Unavailable, match=f"in the public discovery service {SERVICE}") as failed:
         make(service, "", 3)
     assert failed.value.remedy
 
@@ -239,7 +239,7 @@ def test_remedies_of_the_v2_api() -> None:
     )
     tried(
         "module_utils/_discovery/registry.py",
-        "Set token to a single token, not to its registry.",
+        "Set token to a single token, not to the directory that contains the tokens.",
         lambda: remove(registry, ROOT),
         lambda: remove(registry, f"{ROOT}/{TOKEN}"),
     )
@@ -263,21 +263,21 @@ def test_remedies_of_a_service() -> None:
 
     tried(
         "module_utils/_discovery/v2.py",
-        "Check that this is a discovery service, try again later, or use your own registry.",
+        "Check that this is a discovery service, try again later, or run your own discovery service.",
         unavailable,
         lambda: make(service, "", 3),
         lambda: make(V2Registry([REGISTRY], Stored(KEYS)), "", 3),
     )
     tried(
         "module_utils/_discovery/v2.py",
-        "Set no token: one is then created.",
+        "Omit the token to create a new one.",
         lambda: make(service, f"{SERVICE}/{1:032}", 5),
         lambda: make(service, "", 5),
     )
     http.values[f"{SERVICE}/{3:032}/a1"] = "n1=http://a:1"
     tried(
         "module_utils/_discovery/registry.py",
-        "Run again to create another one.",
+        "Run again to create another token.",
         lambda: make(service, "", 3),
         lambda: make(service, "", 3),
     )

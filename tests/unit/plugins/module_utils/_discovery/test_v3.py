@@ -69,7 +69,7 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3Registry) -> None:
     assert refused.value.details == facts(found)
     tried(
         "module_utils/_discovery/registry.py",
-        "Use another token, or set none: one is then created.",
+        "Use another token, or omit the token to create a new one.",
         lambda: make(v3, TOKEN, 3),
         lambda: make(v3, "another", 3),
         lambda: make(v3, "", 3),
@@ -190,7 +190,9 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3Registry) -> None:
     cluster.members["n2"].up = cluster.members["n3"].up = False
     with pytest.raises(Unreachable) as down:
         observe(v3, TOKEN)
-    assert f"token {TOKEN} cannot be read in the v3 registry http://n1.example:2379, http://n2" in str(down.value)
+    assert f"token {TOKEN} cannot be read in the v3 discovery service http://n1.example:2379, http://n2" in str(
+        down.value
+    )
     assert down.value.endpoint == "http://n3.example:2379"
 
     def started() -> None:
@@ -200,7 +202,7 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3Registry) -> None:
 
     tried(
         "module_utils/_discovery/registry.py",
-        "Start the registry, or correct endpoints.",
+        "Start the discovery service, or correct endpoints.",
         lambda: observe(v3, TOKEN),
         lambda: observe(V3Registry([FakeCluster().client("n1")]), TOKEN),
         started,

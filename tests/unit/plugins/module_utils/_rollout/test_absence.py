@@ -96,7 +96,7 @@ def test_it_leaves_under_the_lock_and_comes_back(machine: Machine) -> None:
 def test_no_other_run_starts_it_meanwhile(machine: Machine) -> None:
     machine.absence().begin()
     with pytest.raises(
-        Refused, match=r"is stopped for a reboot of its machine, and no other run starts it before 2033"
+        Refused, match=r"is drained for a reboot of its machine, and no other run starts it before 2033"
     ):
         update(machine.host, request_for(machine.host, action="start"))
     assert not machine.runs
@@ -252,7 +252,7 @@ def test_it_does_not_become_healthy(machine: Machine) -> None:
 
     tried(
         "module_utils/_rollout/absence.py",
-        "Run quorum.etcd.site once its cause is removed.",
+        "Fix the cause, then run quorum.etcd.site.",
         lambda: machine.absence(start_timeout=5.0).end("one"),
         run_site,
     )
@@ -264,7 +264,7 @@ def test_its_data_is_missing_after_the_reboot(machine: Machine, state: str) -> N
     machine.absence().begin()
     machine.reboot()
     machine.host.process, machine.host.data_state = None, state
-    lost = r"^infra1 does not run: its data in \S+/data is missing since the reboot\."
+    lost = r"^infra1 is not running: its data in \S+/data is missing since the reboot\."
     with pytest.raises(ServerFailed, match=lost):
         machine.absence().end("one")
     with pytest.raises(ServerFailed, match=lost):

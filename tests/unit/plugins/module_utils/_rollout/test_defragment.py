@@ -70,7 +70,7 @@ def test_check_mode_changes_nothing(cluster: FakeCluster, tmp_path: Path) -> Non
 
 def test_a_cluster_that_cannot_spare_the_member_is_left_alone(cluster: FakeCluster, tmp_path: Path) -> None:
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match="cannot spare n1 now"):
+    with pytest.raises(Refused, match="n1 cannot be stopped safely now"):
         run(cluster, tmp_path / "db")
     assert not cluster.defragmented
 
@@ -97,7 +97,7 @@ def test_without_space_for_the_copy_etcd_is_not_asked(
     cluster.alarms.append(Alarm("a1", "NOSPACE"))
     tried(
         "module_utils/_rollout/defragment.py",
-        "Free space there. To take writes again at once, raise quota-backend-bytes in etcd_settings and run "
+        "Free space there. To accept writes again immediately, raise quota-backend-bytes in etcd_settings and run "
         "quorum.etcd.site.",
         lambda: run(cluster, tmp_path / "db", min_size=1 << 40),
         free,

@@ -62,7 +62,7 @@ def test_gate_times_out_without_changes(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Restore the other members, or set etcd_allow_downtime=true: writes then stop meanwhile.",
+        "Restore the other members, or set etcd_allow_downtime=true: writes stop until the member is back.",
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"})),
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)),
         restore,
@@ -91,7 +91,7 @@ def test_denied_health_check_is_not_unhealthy(formed: Host, monkeypatch: pytest.
 
     tried(
         "module_utils/_rollout/gate.py",
-        "Restore the other members, or correct what keeps this host from asking them.",
+        "Restore the other members, or fix what prevents this host from querying them.",
         lambda: update(formed, request),
         lambda: mend(lambda client: client.id != ME),
         lambda: mend(lambda _client: True),
@@ -201,7 +201,7 @@ def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyP
 def test_two_voters_need_allow_downtime(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     two = tuple(Member(one, NAMES[one], (), (URLS[one],)) for one in (ME, B))
     monkeypatch.setattr(Host, "members", lambda _self: two)
-    with pytest.raises(Refused, match="two voters can spare neither"):
+    with pytest.raises(Refused, match="two voters needs both for its quorum"):
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
     begun = formed.clock.now
     assert update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)).downtime

@@ -161,7 +161,8 @@ def test_a_former_unit_that_fails_after_a_killed_run(adopted: Host, monkeypatch:
 
     tried(
         "module_utils/_rollout/handover.py",
-        "To run it as before, run the playbook quorum.etcd.site. Correct the former unit or its files. Certificates or "
+        "To run it as before, run the playbook quorum.etcd.site. Correct the previous unit or its files. Certificates "
+        "or "
         "addresses may have changed since.",
         lambda: return_it(adopted),
         site,
@@ -201,7 +202,7 @@ def test_a_former_unit_that_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch
 
     tried(
         "module_utils/_rollout/handover.py",
-        "Correct the former unit or its files. Certificates or addresses may have changed since.",
+        "Correct the previous unit or its files. Certificates or addresses may have changed since.",
         lambda: return_it(adopted),
         correct,
     )
@@ -218,7 +219,8 @@ def test_a_server_of_the_collection_has_no_former_unit(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/handover.py",
-        "If this member has joined since the others were adopted, remove it first. Otherwise, nothing else can run it.",
+        "If this member joined after the others were adopted, remove it first. Otherwise, there is no unit to return "
+        "it to.",
         lambda: return_it(formed),
         remove,
     )
@@ -229,7 +231,7 @@ def test_a_former_unit_that_others_could_not_reach(adopted: Host) -> None:
     update(adopted, request_for(adopted, settings={"ETCD_LISTEN_PEER_URLS": "https://192.0.2.1:2380"}))
     process = adopted.process
     for check_mode in (True, False):
-        with pytest.raises(Refused, match="listens for other members with http only, and they use https"):
+        with pytest.raises(Refused, match="listens for other members with http only, but they now use https"):
             return_it(adopted, check_mode=check_mode)
     assert adopted.process is process
 
@@ -239,7 +241,7 @@ def test_a_former_unit_that_others_could_not_reach(adopted: Host) -> None:
 
     tried(
         "module_utils/_rollout/handover.py",
-        "Bring TLS back to what it was: set etcd_tls to optional, then to false, and run the playbook quorum.etcd.site "
+        "Restore the previous TLS mode: set etcd_tls to optional, then to false, and run the playbook quorum.etcd.site "
         "after each.",
         lambda: return_it(adopted),
         turn_off,
@@ -259,7 +261,7 @@ def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -
 
     tried(
         "module_utils/_rollout/handover.py",
-        "Bring TLS back to what it was: set etcd_tls to optional, then to true, and run the playbook quorum.etcd.site "
+        "Restore the previous TLS mode: set etcd_tls to optional, then to true, and run the playbook quorum.etcd.site "
         "after each.",
         lambda: turn("http"),
         lambda: turn("https"),
@@ -274,7 +276,7 @@ def test_a_former_unit_with_certificates_of_an_authority_that_was_replaced(adopt
     assert adopted.process.environment == ENVIRONMENT
     tried(
         "module_utils/_rollout/handover.py",
-        "Replace the files that the former unit names by certificates of the present authority.",
+        "Replace the certificate files of the previous unit with certificates from the current CA.",
         Handover(context).run,
         lambda: return_it(adopted),
     )

@@ -131,7 +131,7 @@ def test_slow_checks_time_out(formed: Host) -> None:
 def test_update_without_permission_for_the_lock_is_noted(formed: Host, error: Exception) -> None:
     result = update_with_lock(formed, FakeLock(error=error))
     assert formed.calls == ["restart"]
-    assert any("without the cluster-wide lock" in note for note in result.notes)
+    assert any("without the cluster lock" in note for note in result.notes)
 
 
 def test_a_user_without_permissions_restarts_nothing(formed: Host) -> None:

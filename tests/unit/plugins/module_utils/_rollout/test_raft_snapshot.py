@@ -64,7 +64,7 @@ def test_second_restart_passes_the_gate_again(formed: Host, down: bool) -> None:
 
     formed._run = run_and_lose_another  # type: ignore[method-assign]
     wished = {"action": "start", "wait_for_quorum": False} if down else {}
-    with pytest.raises(Refused, match=r"cannot spare infra1 now: .*infra3"):
+    with pytest.raises(Refused, match=r"infra1 cannot be stopped safely now: .*infra3"):
         update(formed, request_for(formed, "3.7.3", snapshot_index=50, gate_timeout=1.0, **wished))
     assert formed.process is not running
     assert formed.process is not None

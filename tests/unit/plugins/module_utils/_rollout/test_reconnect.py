@@ -101,8 +101,9 @@ def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(datadir, "observe", lambda *_arguments, **_options: types.SimpleNamespace(peer_urls=listed))
     tried(
         "module_utils/_rollout/reconnect.py",
-        "Check that the other members run, and that their peer ports are open. Certificates of your own must also be "
-        "valid for the former addresses (192.0.2.1:2380). Then run again.",
+        "Check that the other members are running, and that their peer ports are open. Your own certificates must also "
+        "be "
+        "valid for the previous addresses (192.0.2.1:2380). Then run again.",
         run,
         open_ports,
     )

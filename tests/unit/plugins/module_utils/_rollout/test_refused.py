@@ -187,7 +187,7 @@ def test_a_program_that_is_not_the_desired_one(formed: Host) -> None:
     report("")
     tried(
         "module_utils/_rollout/update.py",
-        "Install an etcd there that is built for this machine and that this user may execute.",
+        "Install an etcd binary there that is built for this machine and that this user may execute.",
         lambda: update(formed, request_for(formed, "3.6.16", settings={"ETCD_X": "1"})),
         install,
     )

@@ -241,7 +241,7 @@ def test_the_cause_of_a_failure(formed: Host) -> None:
 
     tried(
         "module_utils/_rollout/rollback.py",
-        "The member's data is damaged or outdated. If the other members have a quorum, they have all of it: replace "
+        "The member's data is damaged or outdated. If the other members have a quorum, they have all the data: replace "
         "the member with -e etcd_replace_members=infra1.",
         lambda: update(formed, request_for(formed, settings=bad)),
         replace,
@@ -318,6 +318,6 @@ def test_server_that_exits_after_its_health_check_is_rolled_back(formed: Host, m
 def test_running_new_release_is_kept_if_the_previous_one_cannot_return(formed: Host) -> None:
     request = request_for(formed, "3.7.3", settings={"ETCD_BEHAVE": "sick"})
     formed.on_sleep = lambda: setattr(formed, "cluster_version", "3.7.0")
-    with pytest.raises(ServerFailed, match=r"cannot be restored: .* The new one was left running"):
+    with pytest.raises(ServerFailed, match=r"cannot be restored: .* The new release was left running"):
         update(formed, request)
     assert running(formed).version == "3.7.3"

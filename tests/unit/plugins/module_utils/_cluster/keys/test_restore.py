@@ -69,9 +69,9 @@ def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys)
     assert text_of(planned, check_mode=True).splitlines() == [
         "nothing was changed yet. These keys would be",
         "  8 created: /app/0, /app/3, /app/4, /app/5, /app/6, …",
-        "  1 changed back: /app/1",
-        "  1 without the lease that they had, so they do not expire: /app/lock",
-        "  1 left, which the snapshot does not have: /app/later",
+        "  1 reset to the value in the snapshot: /app/1",
+        "  1 restored without their lease, so they do not expire: /app/lock",
+        "  1 kept, although the snapshot does not have them: /app/later",
     ]
 
     missing = restore(cluster, snapshot, overwrite=False)
@@ -160,7 +160,7 @@ def test_a_full_database_ends_it(cluster: FakeCluster, snapshot: StoredKeys, mon
 def test_an_empty_prefix() -> None:
     tried(
         "module_utils/_cluster/keys/restore.py",
-        "Name what the keys begin with.",
+        "Give the prefix that the keys start with.",
         lambda: distinct(["/app/", ""]),
         lambda: distinct(["/app/", "/web/"]),
     )

@@ -116,7 +116,7 @@ def test_names_do_not_spoil_the_table() -> None:
     text = text_of(result)
     assert max(map(len, text.splitlines())) < 120
     assert "MOST OFTEN WRITTEN" not in text
-    assert "gives 4.0 KiB back, and after a compaction up to 19.4 KiB" in text
+    assert "would free 4.0 KiB, and after a compaction up to 19.4 KiB" in text
 
 
 def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:

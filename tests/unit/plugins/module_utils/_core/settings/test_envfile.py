@@ -150,7 +150,7 @@ def test_invalid_names_and_values(
 def test_names_and_values_that_are_corrected() -> None:
     tried(
         "module_utils/_core/settings/envfile.py",
-        "Use letters, digits and _, and no digit first.",
+        "Use only letters, digits and _, and do not start with a digit.",
         lambda: render_raw({"1A": "a"}),
         lambda: render_raw({"A1": "a"}),
     )

@@ -235,7 +235,11 @@ def test_the_directory_that_it_reads(host: Host, arguments: t.Sequence[str], con
 @pytest.mark.parametrize(
     ("text", "restarts", "problem"),
     [
-        ("no-such-option\n", 0, "not start with this configuration: dnsmasq: bad option at line 1 of x. It has its"),
+        (
+            "no-such-option\n",
+            0,
+            "not start with this configuration: dnsmasq: bad option at line 1 of x. The previous configuration",
+        ),
         ("listen-address=192.0.2.9\n", 2, "does not start: failed to create listening socket; FAILED to start up."),
         ("port=5353\n", 2, "dnsmasq.service does not serve: "),
     ],
@@ -405,7 +409,7 @@ def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
     assert host.dnsmasq().remove() == Result()
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "Configure it to use this port, or set dnsmasq_service to another name to install a second one.",
+        "Configure it to use this port, or set dnsmasq_service to another name to install a second dnsmasq.",
         lambda: host.dnsmasq().add(RECORDS),
         lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
         configure,
@@ -514,7 +518,8 @@ def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -
         refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf")
     tried(
         "module_utils/_discovery/dns/dnsmasq.py",
-        "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records. "
+        "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
+        "dnsmasq_records. "
         "If they are gone for good, remove the lines with their names from /etc/dnsmasq-etcd.conf.",
         lambda: refuse_lost_members(other, own, "/etc/dnsmasq-etcd.conf"),
         lambda: refuse_lost_members("", own, ""),
@@ -536,7 +541,8 @@ def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
 
         tried(
             "module_utils/_discovery/dns/dnsmasq.py",
-            "If another inventory has them, use other DNS hosts in this one, or add the records to dnsmasq_records. "
+            "If they belong to another inventory, use different DNS hosts in this inventory, or add the records to "
+            "dnsmasq_records. "
             "Otherwise, stop these members first.",
             lambda: refuse_lost_members(other, RECORDS, ""),
             lambda: refuse_lost_members("", RECORDS, ""),

@@ -15,7 +15,7 @@ import typing as t
 from .._core.errors import InvalidInput, Refused
 from .._core.model import Alarm, Member, ObservedEndpoint, fill, leader_of
 from .._core.version import Version
-from .quorum import MOST_BEHIND, quorum
+from .quorum import MAX_PROMOTION_LAG_ENTRIES, quorum
 
 
 @dataclasses.dataclass(frozen=True)
@@ -121,7 +121,7 @@ def health_of(
     ]
     own = [endpoint for endpoint in observed if endpoint not in others]
     view = view_of(own)
-    rows = tuple(row_of(member, _endpoint_of(member, own), view) for member in members or ())
+    rows = tuple(row_of(member, _find_endpoint(member, own), view) for member in members or ())
     voters = [row for row in rows if not row.is_learner]
     if members is None:
         has_quorum = any(endpoint.healthy for endpoint in own)
@@ -139,7 +139,7 @@ def health_of(
         healthy=healthy,
         complete=healthy and all(endpoint.healthy for endpoint in own) and all(row.healthy for row in rows),
         problems=(),
-        downgrade=downgrade_in(own),
+        downgrade=downgrade_target(own),
     )
     problems = _problems(now, observed, listed=members is not None, linearizable=linearizable)
     return dataclasses.replace(now, problems=tuple(dict.fromkeys(problems)))
@@ -154,7 +154,7 @@ def cluster_version(observed: t.Iterable[ObservedEndpoint]) -> Version | None:
     return max(filter(None, map(Version.parse_or_none, reported)), default=None)
 
 
-def downgrade_in(observed: t.Iterable[ObservedEndpoint]) -> str:
+def downgrade_target(observed: t.Iterable[ObservedEndpoint]) -> str:
     """Return the target version of a downgrade in progress, or an empty string if there is no downgrade."""
     targets = (endpoint.status.downgrade for endpoint in observed if endpoint.status is not None)
     return next(filter(None, targets), "")
@@ -208,7 +208,7 @@ def obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
         elif not row.healthy:
             found.append(f"{row.label} is not healthy ({row.problem.rstrip('.') or row.role})")
         # With authentication, the lag is unknown. But a health check waits until the member has caught up.
-        elif (row.lag or 0) > MOST_BEHIND:
+        elif (row.lag or 0) > MAX_PROMOTION_LAG_ENTRIES:
             found.append(f"{row.label} is {row.lag:,} entries behind")
     return found
 
@@ -230,7 +230,7 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
     )
 
 
-def _endpoint_of(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
+def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
     """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match.
 
     Endpoints are matched by member ID, or by client URL if they have returned no status.

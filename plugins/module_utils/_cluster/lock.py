@@ -21,8 +21,8 @@ from .._core.errors import ClientError
 KEY = b"/quorum.etcd/turn"
 TTL = 10
 RENEW = 3.0
-CALL = 1.5  # timeout of one request, in seconds
-WHEN_HELD = f"Run again later. The lock of a killed run expires after {TTL} s."  # the remedy
+CALL_TIMEOUT_SECONDS = 1.5  # timeout of one request, in seconds
+LOCK_HELD_REMEDY = f"Run again later. The lock of a killed run expires after {TTL} s."  # the remedy
 
 
 class Lock:
@@ -45,7 +45,7 @@ class Lock:
     @property
     def held(self) -> bool:
         """Whether this run certainly holds the lock: its lease cannot have expired since the last renewal."""
-        return self._revision > 0 and self._monotonic() - self._kept < TTL - CALL
+        return self._revision > 0 and self._monotonic() - self._kept < TTL - CALL_TIMEOUT_SECONDS
 
     def __enter__(self) -> None:
         """Do nothing. Call ``take`` inside the block to acquire the lock."""
@@ -84,7 +84,7 @@ class Lock:
         """
         self._tried = self._monotonic()
         if not self._leases or self._tried - self._granted >= RENEW:
-            lease = on_any(self._clients, lambda client: client.lease_grant(TTL, timeout=CALL))
+            lease = on_any(self._clients, lambda client: client.lease_grant(TTL, timeout=CALL_TIMEOUT_SECONDS))
             self._leases, self._granted = [*self._leases[-1:], lease], self._tried
         for _attempt in range(2):
             revision = on_any(self._clients, self._write)
@@ -94,7 +94,7 @@ class Lock:
                     self._revoke(lease)
                 del self._leases[:-1]
                 return ""
-            entry = on_any(self._clients, lambda client: client.get(KEY, timeout=CALL))
+            entry = on_any(self._clients, lambda client: client.get(KEY, timeout=CALL_TIMEOUT_SECONDS))
             if entry is not None and entry.lease not in self._leases and not self._has_expired(entry.mod_revision):
                 self._revision = 0
                 return entry.value.decode("utf-8", "replace")
@@ -114,9 +114,11 @@ class Lock:
 
     def _write(self, client: Client) -> int | None:
         """Write the lock key unless it has changed. Return the new revision, or ``None`` if the key has changed."""
-        return client.write_if([Write(KEY, self._value, self._revision, self._leases[-1])], timeout=CALL)
+        return client.write_if(
+            [Write(KEY, self._value, self._revision, self._leases[-1])], timeout=CALL_TIMEOUT_SECONDS
+        )
 
     def _revoke(self, lease: int) -> None:
         """Revoke a lease, ignoring errors."""
         with contextlib.suppress(ClientError):
-            on_any(self._clients, lambda client: client.lease_revoke(lease, timeout=CALL))
+            on_any(self._clients, lambda client: client.lease_revoke(lease, timeout=CALL_TIMEOUT_SECONDS))

@@ -32,13 +32,13 @@ from .._core.errors import (
 from .._core.model import Member
 from .._machine.waiting import Waiting
 from .health import ClusterHealth, MemberHealth, health_of
-from .lock import WHEN_HELD, Lock
+from .lock import LOCK_HELD_REMEDY, Lock
 from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text
 
 CHECK_TIMEOUT = 1.5  # seconds, for one request of a check
-CALL = 5.0  # seconds, for one change; after a timeout, another server is tried
-FIRST_PAUSE, LAST_PAUSE = 0.1, 0.5
-MOST_CHANGES = 2  # removing the leader takes a leadership transfer and the removal
+CALL_TIMEOUT_SECONDS = 5.0  # for one change; after a timeout, another server is tried
+FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 0.1, 0.5
+MAX_CHANGES = 2  # removing the leader takes a leadership transfer and the removal
 REQUESTS = {"promote": Client.member_promote, "remove": Client.member_remove, "lead": Client.move_leader}
 
 
@@ -66,7 +66,7 @@ def reconcile(
     desired: DesiredMember,
     *,
     timeout: float,
-    call_timeout: float = CALL,
+    call_timeout: float = CALL_TIMEOUT_SECONDS,
     dry: bool = False,
     lock: Lock | None = None,
 ) -> MemberResult:
@@ -83,7 +83,7 @@ def reconcile(
     reconciler = _Reconciler(cluster, desired, dry=dry, lock=lock)
     waiting = Waiting("the change of the member list", time.monotonic(), timeout)
     obstacle: float | None = None
-    pause = FIRST_PAUSE
+    pause = FIRST_PAUSE_SECONDS
     accepted_changes = 0
     with lock or contextlib.nullcontext():
         while True:
@@ -95,9 +95,9 @@ def reconcile(
             elif obstacle is None:
                 obstacle = time.monotonic()
             # An accepted change is in the next member list, which is read even if the time is up.
-            if waiting.is_over(time.monotonic()) and (result is not None or accepted_changes > MOST_CHANGES):
+            if waiting.is_over(time.monotonic()) and (result is not None or accepted_changes > MAX_CHANGES):
                 raise _timed_out(desired, result, timeout)
-            pause = FIRST_PAUSE if result is None else min(pause * 1.5, LAST_PAUSE)
+            pause = FIRST_PAUSE_SECONDS if result is None else min(pause * 1.5, MAX_PAUSE_SECONDS)
             time.sleep(pause)
 
 
@@ -121,7 +121,7 @@ class _Reconciler:
         """
         try:
             now, members = self._observe()
-        except _Unlisted as error:
+        except _NoMemberList as error:
             if self._dry:
                 raise
             return error
@@ -172,12 +172,12 @@ class _Reconciler:
             return error
         if not holder:
             return None
-        return Refused(f"Another run is updating the cluster: {holder}.", remedy=WHEN_HELD)
+        return Refused(f"Another run is updating the cluster: {holder}.", remedy=LOCK_HELD_REMEDY)
 
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
         """Return the cluster's health and its linearizable member list.
 
-        :raises _Unlisted: no member can return the list at present.
+        :raises _NoMemberList: no member can return the list at present.
         :raises Refused: the endpoints belong to different clusters.
         :raises ClientError: the user may not read the list.
         """
@@ -200,7 +200,7 @@ class _Reconciler:
     def _read_members(self, observed_cluster: ObservedCluster) -> tuple[Member, ...]:
         """Request the member list again from the healthy endpoints, and return the first list.
 
-        :raises _Unlisted: no endpoint has returned the list. The message says why.
+        :raises _NoMemberList: no endpoint has returned the list. The message says why.
         """
         problem: ClientError | None = None
         for endpoint in observed_cluster.observed:
@@ -211,11 +211,11 @@ class _Reconciler:
                     problem = error
         if problem is None:
             problems = " ".join(health_of(*observed_cluster).problems)
-            raise _Unlisted(
+            raise _NoMemberList(
                 f"No endpoint could return the member list. {problems}",
                 remedy="Restore the cluster's quorum, and use client URLs of voters as endpoints.",
             )
-        raise _Unlisted(problem.message, remedy=problem.remedy, **problem.details) from problem
+        raise _NoMemberList(problem.message, remedy=problem.remedy, **problem.details) from problem
 
     def _is_confirmed(self, now: ClusterHealth) -> bool:
         """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
@@ -267,7 +267,7 @@ class _Reconciler:
         )
 
 
-class _Unlisted(Refused):
+class _NoMemberList(Refused):
     """No member can return the linearizable member list at present."""
 
 

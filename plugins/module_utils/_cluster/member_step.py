@@ -21,7 +21,7 @@ from .health import ClusterHealth, MemberHealth, successor
 from .quorum import gate, quorum
 
 # Older versions record a promotion in only one of etcd's two stores: after an upgrade the voter is a learner again.
-PROMOTES = Version(3, 5, 20)
+MIN_PROMOTION_VERSION = Version(3, 5, 20)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -137,7 +137,7 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
 def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ...]:
     """Return the members whose version is known and too old to promote learners safely."""
     versions = ((row, Version.parse_or_none(row.version)) for row in rows)
-    return tuple(row for row, version in versions if version is not None and version < PROMOTES)
+    return tuple(row for row, version in versions if version is not None and version < MIN_PROMOTION_VERSION)
 
 
 def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
@@ -150,7 +150,7 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
         first = "" if adds_voters else ", and state to learner"
         raise Refused(
             f"The cluster has no member with the ID {desired.id}.",
-            remedy=f"{_listed(now)} To add a member, set only peer_urls{first}.",
+            remedy=f"{_members_text(now)} To add a member, set only peer_urls{first}.",
         )
     if desired.state == "learner":
         return MemberChange("add")
@@ -166,7 +166,7 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
         return MemberChange(
             "wait",
             reason=f"With {desired.label} as another voter, {needed} voters must be healthy, but only {healthy} are.",
-            remedy=_heal(now),
+            remedy=_unhealthy_voters_remedy(now),
         )
     return MemberChange("add")
 
@@ -182,7 +182,8 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
     if old:
         raise Refused(
             f"These versions cannot promote learners safely, as they may lose the promotion: {versions_text(old)}.",
-            remedy=f"Upgrade every member to {PROMOTES} or newer first, or remove {row.label} and add it as a voter.",
+            remedy=f"Upgrade every member to {MIN_PROMOTION_VERSION} or newer first, or remove {row.label} and add it "
+            "as a voter.",
         )
     if confirmed:
         return MemberChange("promote", row.id)
@@ -237,7 +238,8 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
         reason=f"The cluster could lose its quorum until {member.label} listens on its new peer URLs: "
         f"{verdict.reason}.",
         remedy=(
-            f"{_heal(now)} To proceed anyway, set allow_downtime to true: writes stop until the member is back."
+            f"{_unhealthy_voters_remedy(now)} To proceed anyway, set allow_downtime to true: writes stop until the "
+            "member is back."
         ).lstrip(),
     )
 
@@ -267,7 +269,7 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
                 f"Without {member.label} the cluster would have no quorum: {healthy} of the {len(others)} other voters "
                 f"are healthy, {needed} are needed."
             ),
-            remedy=_heal(now, but=member),
+            remedy=_unhealthy_voters_remedy(now, but=member),
         )
     if now.leader is None or now.leader.id != member.id or not member.healthy:
         return MemberChange("remove", member.id)
@@ -286,7 +288,7 @@ def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[st
     if "unhealthy cluster" in reason:
         return (
             "etcd only changes the membership once its servers have been connected to each other for 5 s.",
-            _heal(now) or "Check that the servers can reach each other at their peer URLs.",
+            _unhealthy_voters_remedy(now) or "Check that the servers can reach each other at their peer URLs.",
         )
     if "too many learner" in reason:
         learners = ", ".join(f"{row.label} ({row.id})" for row in now.rows if row.is_learner) or "unknown"
@@ -299,12 +301,12 @@ def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[st
             f"{desired.label} has not caught up with the leader yet.",
             "Raise wait_timeout, and check its network and disk.",
         )
-    if any(fragment in reason for fragment in _STALE):
+    if any(fragment in reason for fragment in _STALE_VIEW_ERRORS):
         return f"The cluster has changed in the meantime: {reason}.", "Run again."
     return None
 
 
-_STALE = (
+_STALE_VIEW_ERRORS = (
     "Peer URLs already exist",
     "bad leader transferee",
     "can only promote a learner member",
@@ -328,12 +330,12 @@ def versions_text(rows: t.Sequence[MemberHealth]) -> str:
     return ", ".join(f"{row.label} with {row.version}" for row in rows if row.version)
 
 
-def _listed(now: ClusterHealth) -> str:
+def _members_text(now: ClusterHealth) -> str:
     """Return a sentence that lists the names and IDs of the cluster's members."""
     return f"Its members are: {', '.join(f'{row.label} ({row.id})' for row in now.rows)}."
 
 
-def _heal(now: ClusterHealth, but: MemberHealth | None = None) -> str:
+def _unhealthy_voters_remedy(now: ClusterHealth, but: MemberHealth | None = None) -> str:
     """Return a remedy that lists the unhealthy voters except ``but``, or an empty string if there are none."""
     down = [row for row in now.rows if not row.healthy and not row.is_learner and (but is None or row.id != but.id)]
     if not down:

@@ -15,7 +15,7 @@ import typing as t
 
 from .._core.model import Member, ObservedHost
 
-MOST_BEHIND = 1000
+MAX_PROMOTION_LAG_ENTRIES = 1000
 """The most raft entries that a learner may lag before promotion. etcd itself only requires 90 % of the log."""
 
 

@@ -23,10 +23,10 @@ from .._core.errors import ClientError, NotFound, Refused, Rejected, Unavailable
 from .._core.model import Member
 from .._machine.waiting import Waiting
 from .health import health_of, obstacles
-from .lock import WHEN_HELD, Lock
-from .member import CALL, REQUESTS
+from .lock import LOCK_HELD_REMEDY, Lock
+from .member import CALL_TIMEOUT_SECONDS, REQUESTS
 
-PAUSE = 0.05
+PAUSE_SECONDS = 0.05
 # etcd removes a voter only after enough other voters have been connected for this many seconds. Waiting before the
 # first change avoids spending that time while the two data centers depend on each other.
 SETTLED = 5.0
@@ -99,10 +99,10 @@ class Switchover:
                     problem = None
                 except (NotFound, Rejected, Unavailable, Unreachable) as error:
                     problem = error  # the next member list shows whether the change was applied
-                    time.sleep(PAUSE)
+                    time.sleep(PAUSE_SECONDS)
                 with contextlib.suppress(Rejected, Unavailable, Unreachable):
-                    members = on_any(servers, lambda client: client.members(timeout=CALL))
-                    leader = on_any(servers, lambda client: client.status(timeout=CALL)).leader_id
+                    members = on_any(servers, lambda client: client.members(timeout=CALL_TIMEOUT_SECONDS))
+                    leader = on_any(servers, lambda client: client.status(timeout=CALL_TIMEOUT_SECONDS)).leader_id
                 if next_change(members, leader, self.coming, self.leaving) != change:
                     changes.append(str(change))
                 elif change.kind == "lead":
@@ -118,7 +118,7 @@ class Switchover:
         waiting = Waiting("a cluster that can switch over", time.monotonic(), timeout)
         is_settled = False
         while True:
-            observed = self.cluster.observe(timeout=CALL)
+            observed = self.cluster.observe(timeout=CALL_TIMEOUT_SECONDS)
             now = health_of(*observed)
             members = observed.members or ()
             clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
@@ -142,9 +142,9 @@ class Switchover:
             if dry or waiting.is_over(time.monotonic()):
                 raise Refused(
                     f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
-                    remedy=WHEN_HELD if "another run" in reasons[0] else "Repair this, then run again.",
+                    remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else "Repair this, then run again.",
                 )
-            time.sleep(PAUSE)
+            time.sleep(PAUSE_SECONDS)
 
     def _apply(self, change: VoteChange, servers: t.Sequence[Client]) -> None:
         """Request one change while holding the cluster lock. The lock is later released through ``servers``.
@@ -154,7 +154,7 @@ class Switchover:
         holder = self.lock.take(servers)
         if holder:
             raise Unavailable(f"Another run is updating the cluster: {holder}.")
-        on_any(servers, lambda client: REQUESTS[change.kind](client, change.member.id, timeout=CALL))
+        on_any(servers, lambda client: REQUESTS[change.kind](client, change.member.id, timeout=CALL_TIMEOUT_SECONDS))
 
     def _in_order(self, clients: t.Mapping[str, Client], leader: str) -> list[Client]:
         """Return the clients in the order to try: the leader, then the coming members, then the other members."""

@@ -20,11 +20,11 @@ from .._core.errors import ClientError, Refused, Rejected, Unavailable, Unreacha
 from .._core.model import Clock, ObservedEndpoint
 from .._core.version import Version
 from .._machine.waiting import Waiting
-from .health import cluster_version, downgrade_in
+from .health import cluster_version, downgrade_target
 
 CHECK_TIMEOUT = 1.5
 PAUSE = 0.2
-CALL = 5.0  # seconds, for a call that needs consensus
+CALL_TIMEOUT_SECONDS = 5.0  # for a call that needs consensus
 
 _BUSY = "downgrade job in progress"
 
@@ -78,7 +78,7 @@ class VersionChange:
         while True:
             observed = self.check_endpoints(self.clients, CHECK_TIMEOUT)
             healthy = [client for client, endpoint in zip(self.clients, observed) if endpoint.healthy]
-            current = downgrade_in(observed)
+            current = downgrade_target(observed)
             cluster = cluster_version([endpoint for endpoint in observed if endpoint.healthy])
             lowered = cluster is not None and cluster[:2] <= target[:2]
             behind = [endpoint.endpoint for endpoint in observed if _stores_newer(endpoint, target)]
@@ -96,7 +96,7 @@ class VersionChange:
             if waiting.is_over(self.clock.monotonic()):
                 if done and healthy:
                     with contextlib.suppress(ClientError):
-                        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL))
+                        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
                 raise Refused(
                     f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
                     + (" The downgrade was cancelled." if done else ""),
@@ -112,10 +112,10 @@ class VersionChange:
         :raises Refused: etcd rejects the downgrade.
         :raises ClientError: no member has answered.
         """
-        if downgrade_in(self.check_endpoints(self.clients, CHECK_TIMEOUT)):
+        if downgrade_target(self.check_endpoints(self.clients, CHECK_TIMEOUT)):
             return
         try:
-            on_any(self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL))
+            on_any(self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))
         except Rejected as error:
             raise _refused(line, error) from error
 
@@ -125,10 +125,10 @@ class VersionChange:
         :raises ClientError: no member accepted the call.
         """
         observed = self.check_endpoints(self.clients, CHECK_TIMEOUT)
-        if not downgrade_in(observed):
+        if not downgrade_target(observed):
             return []
         healthy = [client for client, endpoint in zip(self.clients, observed) if endpoint.healthy] or list(self.clients)
-        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL))
+        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
         return ["cancel the downgrade"]
 
     def _enable(self, healthy: t.Sequence[Client], line: str, done: list[str]) -> str:
@@ -137,8 +137,8 @@ class VersionChange:
         :raises Refused: etcd rejects the downgrade, for a reason other than a downgrade in progress.
         """
         try:
-            on_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL))
-            on_any(healthy, lambda client: client.downgrade("ENABLE", line, timeout=CALL))
+            on_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))
+            on_any(healthy, lambda client: client.downgrade("ENABLE", line, timeout=CALL_TIMEOUT_SECONDS))
         except Rejected as error:
             if _BUSY not in error.message:
                 raise _refused(line, error) from error

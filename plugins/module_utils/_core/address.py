@@ -56,11 +56,11 @@ def certificate_name(text: str) -> str:
     if ip is not None:
         return str(ip)
     wildcard, name = ("*.", text[2:]) if text.startswith("*.") else ("", text)
-    name = _in_ascii(name)
+    name = _to_ascii(name)
     return f"{wildcard}{name.rstrip('.')}" if is_host_name(name) else ""
 
 
-def _in_ascii(name: str) -> str:
+def _to_ascii(name: str) -> str:
     """Convert an internationalized name to its ASCII form (IDNA), or return an empty string if that fails.
 
     Python implements IDNA 2003, which changes some names, such as names with ß. These names also count as failures.

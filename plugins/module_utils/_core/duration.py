@@ -10,11 +10,11 @@ import contextlib
 import datetime as dt
 import re
 
-_MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?\Z")
-_EPOCH = re.compile(r"\d{10}(\.\d+)?\Z")  # Unix times have ten digits since 2001
+_DATE_TIME = re.compile(r"(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?\Z")
+_UNIX_TIME = re.compile(r"\d{10}(\.\d+)?\Z")  # Unix times have ten digits since 2001
 # The formats of times that are written without separators, by their number of digits.
-_DIGITS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}
-_UNITS = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
+_COMPACT_FORMATS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}
+_SECONDS_PER_UNIT = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
 
 
 def seconds_of(text: str) -> int:
@@ -25,7 +25,7 @@ def seconds_of(text: str) -> int:
     match = re.match(r"([1-9][0-9]{0,5})([mhdw])\Z", text.strip())
     if match is None:
         raise ValueError(f"{text!r} is not a duration such as 12h or 7d")
-    return int(match.group(1)) * _UNITS[match.group(2)]
+    return int(match.group(1)) * _SECONDS_PER_UNIT[match.group(2)]
 
 
 def duration_text(seconds: float) -> str:
@@ -43,7 +43,7 @@ def moment_of(text: str) -> float | None:
 
     :raises ValueError: the date is impossible, or a daylight saving change has skipped or repeated the local time.
     """
-    match = _MOMENT.match(text.strip())
+    match = _DATE_TIME.match(text.strip())
     if match is None:
         return None
     day, clock, zone = match.groups(default="")
@@ -102,17 +102,17 @@ def moment_before(text: str, now: float) -> float:
 
     :raises ValueError: the string has none of these formats. For a number without a unit, the message suggests a fix.
     """
-    if _EPOCH.match(text):
+    if _UNIX_TIME.match(text):
         return float(text)
     if re.fullmatch(r"\d+\.?\d*", text):
-        raise ValueError(f"{text} has no unit. {_probably(text)}")
+        raise ValueError(f"{text} has no unit. {_suggest_format(text)}")
     return now - seconds_of(text) if re.fullmatch(r"\d+\w", text) else epoch_of(text)
 
 
-def _probably(digits: str) -> str:
+def _suggest_format(digits: str) -> str:
     """Return a sentence that suggests what to write instead of a number without a unit."""
     with contextlib.suppress(KeyError, ValueError):
-        return f"Write {dt.datetime.strptime(digits, _DIGITS[len(digits)]):%Y-%m-%dT%H:%M:%S} for that time"
+        return f"Write {dt.datetime.strptime(digits, _COMPACT_FORMATS[len(digits)]):%Y-%m-%dT%H:%M:%S} for that time"
     return f"Write {digits}h if these are hours" if digits.isdigit() else "Write a whole number of minutes, such as 90m"
 
 

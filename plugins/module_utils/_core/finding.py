@@ -25,9 +25,9 @@ OPEN_FILES = 0.8  # fraction of the limit
 MEMORY = 0.9  # fraction of the limit
 WAITING = 0.5  # fraction of etcd's runnable time that it spends waiting for a CPU
 
-_SHORT = 0.1  # seconds of waiting for a CPU that are always acceptable
+_IGNORED_CPU_WAIT_SECONDS = 0.1  # of waiting for a CPU that are always acceptable
 # Write latencies include the time spent waiting for a CPU, so their limits rise by this factor if CPUs are busy.
-_STARVED = 5
+_CPU_STARVATION_FACTOR = 5
 
 
 class Kind(t.NamedTuple):
@@ -100,7 +100,7 @@ def waiting_share(ran: float, waited: float) -> float:
 
     ``ran`` and ``waited`` are in seconds. A wait of up to 0.1 seconds returns 0.
     """
-    return waited / (waited + ran) if waited > _SHORT else 0.0
+    return waited / (waited + ran) if waited > _IGNORED_CPU_WAIT_SECONDS else 0.0
 
 
 def longest_write(limit: float, share: float) -> float:
@@ -108,7 +108,7 @@ def longest_write(limit: float, share: float) -> float:
 
     :param share: the fraction of its runnable time that the process has spent waiting for a CPU.
     """
-    return limit * (_STARVED if share > WAITING else 1)
+    return limit * (_CPU_STARVATION_FACTOR if share > WAITING else 1)
 
 
 def slow_writes(count: float, writes: str, seconds: float, limit: float) -> str:

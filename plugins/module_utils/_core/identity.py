@@ -66,14 +66,14 @@ def own_among(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
     clusters: list[Identity] = []
     for each in kept:
         same = [other for other in clusters if other.is_same(each) or other == each]
-        clusters = [*(other for other in clusters if other not in same), _joined([*same, each])]
+        clusters = [*(other for other in clusters if other not in same), _merge([*same, each])]
     sure = [other for other in clusters if cluster.is_same(other)]
     if cluster.ids:
-        return [_joined([cluster, *sure])]
+        return [_merge([cluster, *sure])]
     return sure or [other for other in clusters if cluster.is_same(other) is None]
 
 
-def _joined(parts: t.Sequence[Identity]) -> Identity:
+def _merge(parts: t.Sequence[Identity]) -> Identity:
     """Merge several identities of one cluster, some of which may have IDs from before a restore."""
     fields = (field.name for field in dataclasses.fields(Identity))
     return Identity(

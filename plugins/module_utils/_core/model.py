@@ -115,8 +115,8 @@ class Alarm:
 # While this alarm is raised, etcd rejects all writes that need space.
 NOSPACE = "NOSPACE"
 
-_DEFAULT_QUOTA = 2 * 2**30
-_LARGEST_REQUEST = 3 * 2**19  # etcd's default for max-request-bytes
+_DEFAULT_QUOTA_BYTES = 2 * 2**30
+_MAX_REQUEST_BYTES = 3 * 2**19  # etcd's default for max-request-bytes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -132,17 +132,17 @@ class Space:
     @property
     def has_room(self) -> bool:
         """Whether a request of the maximum size still fits into the quota. Free pages in the file count as used."""
-        return self.quota < 0 or self.size + _LARGEST_REQUEST < self.limit
+        return self.quota < 0 or self.size + _MAX_REQUEST_BYTES < self.limit
 
     @property
     def limit(self) -> int:
         """The quota in effect, in bytes."""
-        return self.quota or _DEFAULT_QUOTA
+        return self.quota or _DEFAULT_QUOTA_BYTES
 
     @property
     def least_quota(self) -> int:
         """The smallest quota for which ``has_room`` is true, in bytes."""
-        return self.size + _LARGEST_REQUEST + 1
+        return self.size + _MAX_REQUEST_BYTES + 1
 
     @property
     def percent(self) -> int:
@@ -647,7 +647,7 @@ class Desired:
 
 # --- serialisation ------------------------------------------------------------------------------------------------
 
-Words = t.TypeVar("Words")
+Instance = t.TypeVar("Instance")
 
 _UNIONS = (t.Union, getattr(types, "UnionType", t.Union))  # X | None has its own type since Python 3.10
 
@@ -657,7 +657,7 @@ def hides(text: str) -> bool:
     return "********" in text or "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER" in text
 
 
-def fill(kind: t.Type[Words], values: t.Mapping[str, t.Any], **others: t.Any) -> Words:
+def fill(kind: t.Type[Instance], values: t.Mapping[str, t.Any], **others: t.Any) -> Instance:
     """Build an instance of the dataclass ``kind`` from the matching keys of ``values``.
 
     Unknown keys and ``None`` values are ignored, and lists become tuples. ``others`` take precedence over ``values``.
@@ -680,7 +680,7 @@ def _plain(value: t.Any) -> t.Any:
     return [_plain(item) for item in value] if isinstance(value, (list, tuple)) else value
 
 
-def decode(kind: t.Type[Words], data: t.Mapping[str, t.Any]) -> Words:
+def decode(kind: t.Type[Instance], data: t.Mapping[str, t.Any]) -> Instance:
     """Convert plain data, as from ``encode`` or JSON, to an instance of ``kind``. Unknown keys are ignored.
 
     :raises KeyError: a field without a default is missing.

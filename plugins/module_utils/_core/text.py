@@ -69,13 +69,13 @@ def key_text(key: bytes) -> str:
 
 def shortened(text: str, width: int = 80) -> str:
     """Shorten a string to ``width`` terminal columns by replacing its middle with an ellipsis, if it is too long."""
-    if _beginning(text, width) == text:
+    if _prefix_within(text, width) == text:
         return text
-    end = _beginning(text[::-1], width // 3)[::-1]
-    return f"{_beginning(text, width - 1 - _width(end))}…{end}"
+    end = _prefix_within(text[::-1], width // 3)[::-1]
+    return f"{_prefix_within(text, width - 1 - _width(end))}…{end}"
 
 
-def _beginning(text: str, width: int) -> str:
+def _prefix_within(text: str, width: int) -> str:
     """Return the longest prefix of a string that fits into ``width`` terminal columns."""
     for position, character in enumerate(text):
         width -= _width(character)

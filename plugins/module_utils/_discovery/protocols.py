@@ -23,7 +23,7 @@ from .v2 import PublicRegistry, UrlHttp, V2Registry
 # --- Discovery tokens as keys of the v3 API ---
 
 
-class V3Registry(TokenRegistry):
+class V3DiscoveryService(TokenRegistry):
     """A discovery service that stores tokens as keys in any etcd with the v3 API, for members from 3.6 on."""
 
     protocol = "v3"
@@ -107,7 +107,7 @@ def registry_at(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iter
         raise InvalidInput(f"cluster_id cannot be verified with the protocol {protocol}.", remedy="Remove cluster_id.")
     if protocol == "v3":
         with connected(endpoints, connection, params["transport"]) as clients:
-            yield V3Registry(clients)
+            yield V3DiscoveryService(clients)
     elif protocol == "v2":
         secure = connection.ca_path is not None or connection.client_cert is not None
         urls = [url if "://" in url else f"{'https' if secure else 'http'}://{url}" for url in endpoints]

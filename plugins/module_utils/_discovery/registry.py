@@ -128,7 +128,7 @@ def parse_registration(member_id: str, value: str) -> Registration:
 
 # --- Read, create and remove discovery tokens in any discovery service ---
 
-ATTEMPTS = 3
+MAX_ATTEMPTS = 3
 
 
 class TokenRegistry(t.Protocol):
@@ -189,7 +189,7 @@ def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = F
             )
         return TokenChange(True, None, after)
     before: ObservedToken | None = None
-    for _attempt in range(ATTEMPTS):
+    for _attempt in range(MAX_ATTEMPTS):
         observed = observe(registry, token)
         before = before or observed
         refuse_used(observed)

@@ -60,7 +60,7 @@ class UrlHttp:
         try:
             return within(self._connection.timeout, lambda: self._ask(method, url, form))
         except (OSError, ValueError, http.client.HTTPException) as error:
-            raise no_response(url, getattr(error, "reason", error), self._connection.timeout) from error
+            raise no_response_error(url, getattr(error, "reason", error), self._connection.timeout) from error
 
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
         """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
@@ -89,7 +89,7 @@ class UrlHttp:
             return int(answer.code), answer.read(self._LIMIT).decode("utf-8", "replace")
 
 
-def no_response(url: str, reason: t.Any, seconds: float) -> ClientError:
+def no_response_error(url: str, reason: t.Any, seconds: float) -> ClientError:
     """Build the error for a request without a response: an untrusted certificate, a timeout, or another failure."""
     text = str(reason) or type(reason).__name__
     if "CERTIFICATE_VERIFY_FAILED" in text:

@@ -21,8 +21,11 @@ from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
 
-_BOOTS = ("initializing", "starting")  # systemd's states during the boot, when file systems may still be mounted later
-_PAUSE = 0.5
+_BOOTING_STATES = (
+    "initializing",
+    "starting",
+)  # systemd's states during the boot, when file systems may still be mounted later
+_PAUSE_SECONDS = 0.5
 
 
 def change_absence(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
@@ -146,9 +149,9 @@ class Absence:
                 return data
             # Without systemd, the shell returns an exit code, whereas running systemctl directly would raise an
             # exception.
-            if context.run(["/bin/sh", "-c", "systemctl is-system-running"])[1].strip() not in _BOOTS:
+            if context.run(["/bin/sh", "-c", "systemctl is-system-running"])[1].strip() not in _BOOTING_STATES:
                 return data
-            context.clock.sleep(_PAUSE)
+            context.clock.sleep(_PAUSE_SECONDS)
 
     def _loss(self, data: ObservedData, since: str) -> ServerFailed:
         """Build the error for a member whose data is missing. ``since`` is a phrase to append to the message."""

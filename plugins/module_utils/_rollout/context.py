@@ -36,10 +36,10 @@ if t.TYPE_CHECKING:
     from .._deployment.containers import Programs
     from .._unmanaged.supervisors import Keepers
 
-CHECK_TIMEOUT = 1.5  # seconds, for one request to a server
+CHECK_TIMEOUT_SECONDS = 1.5  # for one request to a server
 # The timeout of a request that may need a login first. etcd verifies passwords slowly by design, which takes seconds on
 # a busy machine. With a shorter timeout, every attempt to log in could time out.
-LOGIN_TIMEOUT = 4 * CHECK_TIMEOUT
+LOGIN_TIMEOUT_SECONDS = 4 * CHECK_TIMEOUT_SECONDS
 
 
 @dataclasses.dataclass(frozen=True)
@@ -225,10 +225,10 @@ class Servers:
             client = self.client(url)
         except InvalidInput as error:
             return ObservedEndpoint(url, healthy=False, problem=error.message, denied=True)
-        (observed,) = self._context.check_endpoints([client], CHECK_TIMEOUT)
+        (observed,) = self._context.check_endpoints([client], CHECK_TIMEOUT_SECONDS)
         return observed
 
-    def healthy(self, url: str, timeout: float = CHECK_TIMEOUT) -> tuple[bool, str]:
+    def healthy(self, url: str, timeout: float = CHECK_TIMEOUT_SECONDS) -> tuple[bool, str]:
         """Return whether the server is healthy, and the reason if it is not. Client errors count as unhealthy."""
         try:
             return self.client(url).healthy(timeout=timeout)
@@ -243,9 +243,9 @@ class Servers:
         :raises ClientError: no server has returned the list.
         """
         try:
-            return self.client(url).members(timeout=LOGIN_TIMEOUT)
+            return self.client(url).members(timeout=LOGIN_TIMEOUT_SECONDS)
         except Rejected:
             for peer in self.known(peers):
                 with contextlib.suppress(ClientError):
-                    return peer.members(timeout=LOGIN_TIMEOUT)
+                    return peer.members(timeout=LOGIN_TIMEOUT_SECONDS)
             raise

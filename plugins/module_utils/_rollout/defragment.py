@@ -17,12 +17,12 @@ from .._core.errors import ClientError, InvalidInput
 from .._core.model import NOSPACE, Status, size_text
 from .._machine.files import changing, held, verify_free
 from .._machine.pinned_paths import pinned_directory
-from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
+from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 from .gate import Gate
 
-PAUSE = 0.5
-_LIMIT = 3600.0  # seconds; a database of 8 GiB on a slow disk takes some minutes
-_TEMPORARY = "db.tmp."
+PAUSE_SECONDS = 0.5
+_TIMEOUT_SECONDS = 3600.0  # a database of 8 GiB on a slow disk takes some minutes
+_TEMPORARY_PREFIX = "db.tmp."
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,7 +41,7 @@ class DefragmentRequest(GateRequest):
     disarm: bool = False
 
 
-def is_worth_it(status: Status, min_size: int, min_free: int) -> bool:
+def is_worth_defragmenting(status: Status, min_size: int, min_free: int) -> bool:
     """Return whether the database has at least ``min_size`` bytes, of which ``min_free`` percent or more are free."""
     free = status.db_size - status.db_size_in_use
     return status.db_size >= min_size and 100 * free >= min_free * status.db_size
@@ -68,11 +68,11 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
     if request.compact and full:
         result.actions.append(f"discard the history up to revision {status.revision}")
         if not check_mode:
-            client.compact(status.revision, timeout=_LIMIT)
+            client.compact(status.revision, timeout=_TIMEOUT_SECONDS)
             status = client.status()
-    if full or is_worth_it(status, request.min_size, request.min_free):
+    if full or is_worth_defragmenting(status, request.min_size, request.min_free):
         _refuse_without_space(request.database, status, check_mode=check_mode)
-        name = _name_of(status.member_id, servers, request)
+        name = _member_name(status.member_id, servers, request)
         result.actions.append(f"defragment {name} ({size_text(status.db_size)})")
         if not check_mode:
             _run(access, dataclasses.replace(request, name=name), servers, result)
@@ -86,7 +86,7 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
     return result
 
 
-def _name_of(member_id: str, servers: Servers, request: DefragmentRequest) -> str:
+def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -> str:
     """Return a member's name from the member list, or its ID if the name is not available."""
     with contextlib.suppress(ClientError):
         members = servers.members(request.url, request.peers)
@@ -101,10 +101,10 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
         gate.wait({"ETCD_LISTEN_CLIENT_URLS": request.url}, result.member_id)
         gate.confirm()
         with contextlib.closing(access.connect(request.url)) as own, ThreadPoolExecutor(1) as pool:
-            running = pool.submit(own.defragment, timeout=_LIMIT)
+            running = pool.submit(own.defragment, timeout=_TIMEOUT_SECONDS)
             while not running.done():
                 access.lock.renew()
-                access.clock.sleep(PAUSE if not running.done() else 0)
+                access.clock.sleep(PAUSE_SECONDS if not running.done() else 0)
             running.result()
 
 
@@ -140,7 +140,7 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
     with changing(directory, "cleaned up"), pinned_directory(directory) as pinned:
         for name in os.listdir(pinned):
             path = os.path.join(pinned, name)
-            if name.startswith(_TEMPORARY) and not os.path.islink(path):
+            if name.startswith(_TEMPORARY_PREFIX) and not os.path.islink(path):
                 with contextlib.suppress(BlockingIOError), held(path, limit=0):
                     if check_mode:
                         size += os.path.getsize(path)
@@ -172,7 +172,7 @@ def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
         urls = (url,) if member.id == own else member.client_urls
         for server in servers.known(() if member.is_learner else urls):
             with contextlib.suppress(ClientError):
-                space = server.space(timeout=CHECK_TIMEOUT)
+                space = server.space(timeout=CHECK_TIMEOUT_SECONDS)
                 serving.append(server)
                 full += [] if space.has_room else [f"{member.label} ({space})"]
                 break

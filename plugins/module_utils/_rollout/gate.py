@@ -14,21 +14,21 @@ import dataclasses
 import typing as t
 
 from .._client.transport import local_url
-from .._cluster.lock import WHEN_HELD
+from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import gate, tolerates_restart
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Member, ObservedEndpoint
 from .._machine.waiting import Waiting
-from .context import CHECK_TIMEOUT, ClusterAccess, GateRequest, Servers, UpdateResult
+from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 
-PAUSE = 0.2
-TRANSFER_TIMEOUT = 3.0  # etcd gives up a transfer after an election timeout
+PAUSE_SECONDS = 0.2
+TRANSFER_TIMEOUT_SECONDS = 3.0  # etcd gives up a transfer after an election timeout
 # A member counts as down after this many seconds, or this many election timeouts if that is longer, so that an election
 # is not mistaken for an outage.
-UNHEALTHY_AFTER = 3.0
-GRACE = 10.0  # seconds to wait for the other members before allow_downtime applies
+UNHEALTHY_AFTER_SECONDS = 3.0
+GRACE_SECONDS = 10.0  # to wait for the other members before allow_downtime applies
 
-_LOGIN = (
+_LOGIN_REMEDY = (
     "Set etcd_auth_user and etcd_auth_password, or for etcd-away ETCDCTL_USER and ETCDCTL_PASSWORD, to a user with the "
     "role root."
 )
@@ -87,7 +87,7 @@ class Gate:
         """
         request, clock = self.request, self.context.clock
         waiting = Waiting("a quorum without this member", clock.monotonic(), request.gate_timeout)
-        outage = max(min(_longest_election(environment), request.gate_timeout / 2), UNHEALTHY_AFTER)
+        outage = max(min(_longest_election_seconds(environment), request.gate_timeout / 2), UNHEALTHY_AFTER_SECONDS)
         unhealthy_since: float | None = None
         passes = False
         self._passed = False
@@ -108,7 +108,7 @@ class Gate:
                 passes, reason = verdict.passes, verdict.reason
                 if not passes and request.allow_downtime:
                     hopeless = not tolerates_restart(view.members, view.member_id)
-                    passes = hopeless or moment - waiting.since >= min(GRACE, request.gate_timeout)
+                    passes = hopeless or moment - waiting.since >= min(GRACE_SECONDS, request.gate_timeout)
                     self.result.downtime = passes
                 if passes and (self.context.lock.held or self._lockless):
                     self.result.downtime = self.result.downtime or verdict.downtime
@@ -130,9 +130,9 @@ class Gate:
                 break  # it is down anyway, a restart can only help
             if waiting.is_over(moment):
                 if view.denied and not view.members:
-                    raise Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN)
+                    raise Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN_REMEDY)
                 raise self._refusal(reason, busy=passes, unanswered=view.self_healthy and not view.members)
-            clock.sleep(PAUSE)
+            clock.sleep(PAUSE_SECONDS)
         if view.leads:
             self._transfer_leadership(environment, view)
 
@@ -163,7 +163,9 @@ class Gate:
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
             return Refused(
-                f"{self.request.name} cannot be restarted now: {reason} {waited}.", remedy=WHEN_HELD, temporary=True
+                f"{self.request.name} cannot be restarted now: {reason} {waited}.",
+                remedy=LOCK_HELD_REMEDY,
+                temporary=True,
             )
         how = "run quorum.etcd.reboot with" if self.everyone else "set"
         return Refused(
@@ -193,7 +195,7 @@ class Gate:
             if self.everyone or isinstance(error, PermissionDenied):
                 raise Refused(
                     f"{self.request.name} cannot be restarted now: {error.message}",
-                    remedy=error.remedy if isinstance(error, NoSpace) else _LOGIN,
+                    remedy=error.remedy if isinstance(error, NoSpace) else _LOGIN_REMEDY,
                 ) from None
             self._lockless = True
             self.result.notes.append(f"restarted without the cluster lock: {error.message}")
@@ -209,7 +211,7 @@ class Gate:
         members = local.members
         observed: tuple[ObservedEndpoint, ...] = ()
         if members is None:
-            observed = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT)
+            observed = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
             members = next((endpoint.members for endpoint in observed if endpoint.members is not None), ())
         owners = {
             link: member.id for member in members if member.id != member_id and not member.is_learner
@@ -218,7 +220,7 @@ class Gate:
         queried = {endpoint.endpoint for endpoint in observed}
         # Members may advertise URLs that only work on their own machine, so the request's URLs are tried too.
         client_urls = dict.fromkeys(link for link in [*owners, *self.request.peers] if link not in queried)
-        observed += self.context.check_endpoints(self.servers.known(client_urls), CHECK_TIMEOUT)
+        observed += self.context.check_endpoints(self.servers.known(client_urls), CHECK_TIMEOUT_SECONDS)
         healthy = {
             endpoint.status.member_id if endpoint.status else owners.get(endpoint.endpoint, ""): endpoint.endpoint
             for endpoint in observed
@@ -231,7 +233,7 @@ class Gate:
             client_urls=tuple(
                 healthy[member.id] for member in members if member.id in healthy and member.id != member_id
             ),
-            reachable=frozenset(peers[link] for link in self.context.reachable(peers, CHECK_TIMEOUT)),
+            reachable=frozenset(peers[link] for link in self.context.reachable(peers, CHECK_TIMEOUT_SECONDS)),
             member_id=member_id,
             self_healthy=local.may_be_healthy,
             leads=bool(local.status and local.status.leader_id == local.status.member_id),
@@ -256,12 +258,14 @@ class Gate:
             return
         target, clock = targets[0], self.context.clock
         client = self.servers.client(local_url(environment))
-        waiting = Waiting("another leader", clock.monotonic(), TRANSFER_TIMEOUT)
+        waiting = Waiting("another leader", clock.monotonic(), TRANSFER_TIMEOUT_SECONDS)
         try:
-            client.move_leader(target.id, timeout=TRANSFER_TIMEOUT)
-            while client.status(timeout=CHECK_TIMEOUT).leader_id in {"", view.member_id}:
+            client.move_leader(target.id, timeout=TRANSFER_TIMEOUT_SECONDS)
+            while client.status(timeout=CHECK_TIMEOUT_SECONDS).leader_id in {"", view.member_id}:
                 if waiting.is_over(clock.monotonic()):
-                    self.result.notes.append(f"leadership did not move to {target.label} within {TRANSFER_TIMEOUT:g} s")
+                    self.result.notes.append(
+                        f"leadership did not move to {target.label} within {TRANSFER_TIMEOUT_SECONDS:g} s"
+                    )
                     return
                 clock.sleep(0.02)
         except ClientError as error:
@@ -270,10 +274,10 @@ class Gate:
         self.result.actions.append(f"transfer leadership to {target.label}")
 
 
-def _longest_election(environment: t.Mapping[str, str]) -> float:
+def _longest_election_seconds(environment: t.Mapping[str, str]) -> float:
     """Return three election timeouts in seconds, or 0 if the environment does not set an election timeout.
 
     A member waits for up to two election timeouts before it calls an election.
     """
     timeout = environment.get("ETCD_ELECTION_TIMEOUT", "")
-    return UNHEALTHY_AFTER * int(timeout) / 1000 if timeout.isdigit() else 0.0
+    return UNHEALTHY_AFTER_SECONDS * int(timeout) / 1000 if timeout.isdigit() else 0.0

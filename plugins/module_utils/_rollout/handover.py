@@ -23,7 +23,7 @@ from .._core.version import Version
 from .._deployment.files import PreviousFiles
 from .._deployment.relocation import Places, origin
 from .._machine.process import settings_of
-from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
+from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
@@ -102,14 +102,14 @@ class Handover:
                 self._start(former)
             new_process, self._result.member_id = self._wait.until_healthy(self._any_process, old=0)
         except NotHealthy as failure:
-            raise self._take_back(present, former, failure) from None
+            raise self._recover_from_failure(present, former, failure) from None
         except QuorumError as error:
-            raise self._take_back(present, former, NotHealthy(error.message, alive=False)) from error
+            raise self._recover_from_failure(present, former, NotHealthy(error.message, alive=False)) from error
         self._result.pid = new_process.pid
         self._relocation.finish()
         context.files.end_adoption(new_process.environment)
 
-    def _former_settings(self) -> dict[str, str]:
+    def _previous_settings(self) -> dict[str, str]:
         """Return the current settings with the data and WAL directories that the server had before the adoption."""
         places = origin(self._context.files)
         if places is None:
@@ -122,7 +122,7 @@ class Handover:
         """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""
         before = Version.parse_or_none(former.version)
         urls = [local_url(process.environment)] if process is not None else []
-        now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT))
+        now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT_SECONDS))
         if before is not None and now is not None and now[:2] > before[:2]:
             raise Refused(
                 f"The previous unit of {self._context.service.name} ran etcd {before}, which cannot read the data of "
@@ -148,7 +148,7 @@ class Handover:
             return
         with contextlib.suppress(ClientError, InvalidInput):
             url = local_url(process.environment)
-            own = self._servers.client(url).status(timeout=LOGIN_TIMEOUT).member_id
+            own = self._servers.client(url).status(timeout=LOGIN_TIMEOUT_SECONDS).member_id
             others = [member for member in self._servers.members(url, ()) if member.id != own]
             untrusted = self._context.untrusted(others, former.listeners, lambda path: path)
             if untrusted:
@@ -172,7 +172,7 @@ class Handover:
         """
         service = self._context.service
         self._context.files.reopen_adoption()
-        self._relocation.settle(self._former_settings())
+        self._relocation.settle(self._previous_settings())
         service.write_unit(former.unit)
         if former.keeper is not None:
             self._context.keepers.restore(former.keeper)
@@ -180,7 +180,7 @@ class Handover:
             service.enable()
             service.start()
 
-    def _take_back(self, present: str | None, former: PreviousFiles, failure: NotHealthy) -> ServerFailed:
+    def _recover_from_failure(self, present: str | None, former: PreviousFiles, failure: NotHealthy) -> ServerFailed:
         """Start the collection's unit ``present`` again after the previous unit has failed.
 
         Return the error to raise.

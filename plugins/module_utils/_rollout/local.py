@@ -16,7 +16,7 @@ from .._client.transport import Connection
 from .._cluster.lock import Lock
 from .._core.errors import DataError, ServerFailed
 from .._core.model import RunCommand
-from .._core.settings.flags import text_of
+from .._core.settings.flags import setting_text
 from .._data_directory import datadir
 from .._deployment.containers import Programs
 from .._deployment.files import note_change
@@ -98,7 +98,7 @@ def _is_adoption(context: Context) -> bool:
 
 def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Convert numbers and booleans from YAML to the strings that etcd expects."""
-    return {key: text_of(value) for key, value in environment.items()}
+    return {key: setting_text(value) for key, value in environment.items()}
 
 
 def _record(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:

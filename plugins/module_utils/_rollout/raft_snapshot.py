@@ -15,10 +15,10 @@ from .._core.model import ObservedData, ObservedFiles, ObservedProcess
 from .._core.settings import environment as _environment
 from .._deployment.files import release_name
 from .._machine.waiting import Waiting
-from .context import LOGIN_TIMEOUT
-from .wait import FIRST_PAUSE, ExpectedProcess, NotHealthy, Wait
+from .context import LOGIN_TIMEOUT_SECONDS
+from .wait import FIRST_PAUSE_SECONDS, ExpectedProcess, NotHealthy, Wait
 
-_COUNT = "ETCD_SNAPSHOT_COUNT"
+_SNAPSHOT_COUNT = "ETCD_SNAPSHOT_COUNT"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,7 +48,7 @@ class RaftSnapshot:
             )
         applied = max(request.snapshot_index, self._applied_index(process))
         count = max(applied - (data.snapshot_index or 0) - 1, 1)
-        environment = {**previous.variables, _COUNT: str(count)}
+        environment = {**previous.variables, _SNAPSHOT_COUNT: str(count)}
         if environment.get("ETCD_DATA_DIR", data.path) != data.path:  # a killed run has moved the data
             environment.update(ETCD_DATA_DIR=data.path, ETCD_WAL_DIR=data.wal_path)
         context.files.write_environment(environment, previous.dialect)
@@ -80,14 +80,14 @@ class RaftSnapshot:
                     alive=True,
                 )
             context.lock.renew()
-            clock.sleep(FIRST_PAUSE)
+            clock.sleep(FIRST_PAUSE_SECONDS)
 
     def is_being_taken(self, files: ObservedFiles) -> bool:
         """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run."""
         previous = self.wait.context.files.previous()
         if previous is None or release_name(previous.release) != files.release:
             return False
-        count = {_COUNT: (files.environment or {}).get(_COUNT)}
+        count = {_SNAPSHOT_COUNT: (files.environment or {}).get(_SNAPSHOT_COUNT)}
         return {**_environment.redact(previous.variables), **count} == files.environment
 
     def _applied_index(self, process: ObservedProcess | None) -> int:
@@ -95,5 +95,5 @@ class RaftSnapshot:
         if process is not None:
             with contextlib.suppress(ClientError, InvalidInput):
                 client = self.wait.servers.client(local_url(process.environment))
-                return client.status(timeout=LOGIN_TIMEOUT).raft_applied_index
+                return client.status(timeout=LOGIN_TIMEOUT_SECONDS).raft_applied_index
         return 0

@@ -26,13 +26,13 @@ from .._core.address import bracketed, ip_of
 from .._core.errors import ClientError, Refused, Unavailable
 from .._data_directory import datadir
 from .._machine.waiting import Waiting
-from .relay import Relay, place_of
+from .relay import Relay, host_and_port
 
 Urls = t.Tuple[str, ...]
-_PAUSE = 0.1
-_CALL = 5.0
+_PAUSE_SECONDS = 0.1
+_CALL_TIMEOUT_SECONDS = 5.0
 # The temporary server listens only on Unix sockets, so it drops these settings. It keeps all others, such as the quota.
-_UNUSED = ("ETCD_LISTEN_", "ETCD_LOG_OUTPUTS", "ETCD_AUTO_TLS")
+_DROPPED_SETTINGS = ("ETCD_LISTEN_", "ETCD_LOG_OUTPUTS", "ETCD_AUTO_TLS")
 
 
 def reconnect(
@@ -59,28 +59,28 @@ def reconnect(
         environment["ETCD_DATA_DIR"], wal_path=environment.get("ETCD_WAL_DIR"), last_index=True
     ).peer_urls
     moved = {member_id: urls for member_id, urls in present.items() if set(listed.get(member_id, urls)) != set(urls)}
-    first = distinct(listed, moved)
-    peers = [place_of(url) for members in (listed, present, first) for urls in members.values() for url in urls]
-    with contextlib.closing(Relay(peers)) as relay, _server(programs, environment, owner, relay) as server:
+    first = interim_peer_urls(listed, moved)
+    peers = [host_and_port(url) for members in (listed, present, first) for urls in members.values() for url in urls]
+    with contextlib.closing(Relay(peers)) as relay, _temporary_server(programs, environment, owner, relay) as server:
         waiting = Waiting("the new addresses", time.monotonic(), limit)  # excludes the time for reading the data
-        former = places(listed, moved)
+        former = address_redirects(listed, moved)
         relay.lead(former)
         _wait_for_quorum(server, former, waiting)
         for identifier, urls in first.items():
-            _move(server, clients, identifier, urls, waiting)
+            _update_peer_urls(server, clients, identifier, urls, waiting)
         if first != moved:
             relay.lead({})  # from now on, an old address belongs to the member that has it now
             for identifier, urls in moved.items():
-                _move(server, clients, identifier, urls, waiting)
+                _update_peer_urls(server, clients, identifier, urls, waiting)
     return [f"change the peer URLs of {member_id} to {','.join(urls)}" for member_id, urls in moved.items()]
 
 
-def _server(
+def _temporary_server(
     programs: Programs, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
 ) -> t.ContextManager[TemporaryServer]:
     """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy."""
     own = {name: value for name, value in environment.items() if name.startswith("ETCD_")}
-    settings = {name: value for name, value in own.items() if not name.startswith(_UNUSED)}
+    settings = {name: value for name, value in own.items() if not name.startswith(_DROPPED_SETTINGS)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
     data_dir = settings.pop("ETCD_DATA_DIR")
     return serving(programs, data_dir, owner=owner, connected=True, leaderless=0, **settings)
@@ -100,10 +100,12 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
                 remedy="Check that the other members are running, and that their peer ports are open. Your own "
                 f"certificates must also be valid for the previous addresses ({', '.join(former)}). Then run again.",
             )
-        time.sleep(_PAUSE)
+        time.sleep(_PAUSE_SECONDS)
 
 
-def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting) -> None:
+def _update_peer_urls(
+    server: TemporaryServer, clients: t.Sequence[Client], identifier: str, urls: Urls, waiting: Waiting
+) -> None:
     """Change a member's peer URLs, and retry until the temporary server's member list shows them.
 
     :raises Unavailable: the change was not applied in time.
@@ -111,7 +113,7 @@ def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str,
     problem = "the member list does not show it"
     while set(server.peer_urls().get(identifier, ())) != set(urls):
         try:
-            on_any(clients, lambda client: client.member_update(identifier, urls, timeout=_CALL))
+            on_any(clients, lambda client: client.member_update(identifier, urls, timeout=_CALL_TIMEOUT_SECONDS))
         except ClientError as error:
             problem = error.message
         if waiting.is_over(time.monotonic()):
@@ -119,20 +121,20 @@ def _move(server: TemporaryServer, clients: t.Sequence[Client], identifier: str,
                 f"The peer URLs of member {identifier} could not be changed to {','.join(urls)}: {problem}",
                 remedy="Run again.",
             )
-        time.sleep(_PAUSE)
+        time.sleep(_PAUSE_SECONDS)
 
 
-def places(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
+def address_redirects(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
     """Map each old ``HOST:PORT`` of a moved member to its first new ``HOST:PORT``, for the relay."""
     return {
-        place_of(url): place_of(urls[0])
+        host_and_port(url): host_and_port(urls[0])
         for member_id, urls in moved.items()
         for url in listed[member_id]
         if url not in urls
     }
 
 
-def distinct(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, Urls]:
+def interim_peer_urls(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, Urls]:
     """Return interim peer URLs for the moved members, respelling each URL that is an old URL of a moved member.
 
     Machines may have exchanged their addresses. etcd rejects a URL that is already listed, and the relay redirects the

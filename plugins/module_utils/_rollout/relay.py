@@ -69,11 +69,11 @@ def _attempt(url: str, timeout: float) -> OSError | None:
 # etcd connects to its peers at the URLs in its data, through the proxy in its environment. Go never uses a proxy for
 # loopback addresses, so the relay itself listens on any old address on loopback.
 
-_HEAD = 64 << 10  # the maximum size of a request line and its headers
-_BLOCK = 64 << 10
-_CONNECT = 5.0  # seconds
+_MAX_HEAD_BYTES = 64 << 10  # the maximum size of a request line and its headers
+_BLOCK_BYTES = 64 << 10
+_CONNECT_TIMEOUT_SECONDS = 5.0
 
-Places = t.Mapping[str, str]
+Redirects = t.Mapping[str, str]
 
 
 class Relay:
@@ -85,7 +85,7 @@ class Relay:
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
         self._peers = frozenset(peers)
-        self._places: Places = {}
+        self._places: Redirects = {}
         self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
         self._forwarding: list[_Server] = []
 
@@ -99,7 +99,7 @@ class Relay:
         for server in (self._proxy, *self._forwarding):
             server.end()
 
-    def lead(self, places: Places) -> None:
+    def lead(self, places: Redirects) -> None:
         """Start to redirect each old ``HOST:PORT`` in ``places`` to its new address, and close open connections.
 
         The mapping replaces any earlier mapping. Connections to other peers are forwarded unchanged.
@@ -109,9 +109,12 @@ class Relay:
         for server in self._forwarding:
             server.end()
         self._places = dict(places)
-        former_here = [former for former in places if is_loopback(_parted(former)[0]) and former not in places.values()]
+        former_here = [
+            former for former in places if is_loopback(_split_host_port(former)[0]) and former not in places.values()
+        ]
         self._forwarding = [
-            _Server(_parted(former), _ForwardHandler, functools.partial(self._place, former)) for former in former_here
+            _Server(_split_host_port(former), _ForwardHandler, functools.partial(self._place, former))
+            for former in former_here
         ]
         self._proxy.disconnect()
         for server in (self._proxy, *self._forwarding):
@@ -180,7 +183,7 @@ class _ForwardHandler(socketserver.BaseRequestHandler):
     def handle(self) -> None:
         server = t.cast("_Server", self.server)
         with _connected(server.resolve()) as target:
-            _pass_on(self.request, target)
+            _copy_both_ways(self.request, target)
 
 
 class _ProxyHandler(socketserver.BaseRequestHandler):
@@ -194,15 +197,15 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         if method == b"CONNECT":
             with _connected(server.resolve(target.decode())) as peer:
                 self.request.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
-                _pass_on(self.request, peer)
+                _copy_both_ways(self.request, peer)
             return
         url = urlsplit(target.decode())
         path = urlunsplit(("", "", url.path or "/", url.query, "")).encode()
         # Without "Connection: close", the client would reuse the connection for requests to other hosts.
         request = b"%s %s %s\r\nConnection: close\r\n%s\r\n\r\n%s" % (method, path, version, fields, rest)
-        with _connected(server.resolve(place_of(target.decode()))) as peer:
+        with _connected(server.resolve(host_and_port(target.decode()))) as peer:
             peer.sendall(request)
-            _pass_on(self.request, peer)
+            _copy_both_ways(self.request, peer)
 
     def _head(self) -> tuple[bytes, bytes]:
         """Read up to the end of the HTTP headers.
@@ -213,8 +216,8 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         """
         received = b""
         while b"\r\n\r\n" not in received:
-            block = self.request.recv(_BLOCK)
-            if not block or len(received) > _HEAD:
+            block = self.request.recv(_BLOCK_BYTES)
+            if not block or len(received) > _MAX_HEAD_BYTES:
                 raise ConnectionError("no request")
             received += block
         head, _end, rest = received.partition(b"\r\n\r\n")
@@ -223,28 +226,28 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
 
 def _connected(address: str) -> t.ContextManager[socket.socket]:
     """Open a TCP connection to ``HOST:PORT``, and return a context manager that closes it."""
-    connection = socket.create_connection(_parted(address), timeout=_CONNECT)
+    connection = socket.create_connection(_split_host_port(address), timeout=_CONNECT_TIMEOUT_SECONDS)
     connection.settimeout(None)
     return contextlib.closing(connection)
 
 
-def _parted(address: str) -> tuple[str, int]:
+def _split_host_port(address: str) -> tuple[str, int]:
     """Split ``HOST:PORT`` into the host, without brackets, and the port number."""
     host, _colon, port = address.rpartition(":")
     return host.strip("[]"), int(port)
 
 
-def _pass_on(first: socket.socket, second: socket.socket) -> None:
+def _copy_both_ways(first: socket.socket, second: socket.socket) -> None:
     """Copy data between two sockets in both directions until either side closes."""
     others = {first: second, second: first}
     while True:
         for source in select.select(list(others), [], [])[0]:
-            block = source.recv(_BLOCK)
+            block = source.recv(_BLOCK_BYTES)
             if not block:
                 return
             others[source].sendall(block)
 
 
-def place_of(url: str) -> str:
+def host_and_port(url: str) -> str:
     """Return the ``HOST:PORT`` of a URL, as etcd sends it to a proxy."""
     return urlsplit(url).netloc

@@ -88,7 +88,7 @@ class Relocation:
             let_go(present, self._previous, self._context.clock.time())
             raise
 
-    def go_back(self, settings: t.Mapping[str, str]) -> None:
+    def move_back(self, settings: t.Mapping[str, str]) -> None:
         """Transfer the data back to the directories in the previous ``settings``, before a rollback restores them.
 
         :raises QuorumError: the data could not be transferred.

@@ -19,7 +19,7 @@ from .._core.version import Version
 from .._data_directory.datadir import damage
 from .._deployment import files as _instance
 from .._deployment.releases.archive import is_full
-from .context import CHECK_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
+from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, logged_since
 
@@ -151,7 +151,7 @@ class Rollback:
             return f"the version of {previous.release or 'the previous server'} is unknown"
         peers = dict.fromkeys(self.request.peers)
         local = local_url(self.request.environment)
-        observed = self.context.check_endpoints(self.servers.known([local, *peers]), CHECK_TIMEOUT)
+        observed = self.context.check_endpoints(self.servers.known([local, *peers]), CHECK_TIMEOUT_SECONDS)
         newest = cluster_version(observed)
         if newest is None:
             # A single member has no peers to ask, and members that start together are not healthy yet. If the cluster
@@ -169,7 +169,7 @@ class Rollback:
         Return a sentence about the outcome, and whether the server is healthy.
         """
         context = self.context
-        self.relocation.go_back(previous.variables)
+        self.relocation.move_back(previous.variables)
         context.files.roll_back()
         context.service.write_unit(previous.unit)
         self._run_previous(previous)

@@ -30,7 +30,7 @@ from .._core.version import Version
 from .._deployment import files as _instance
 from .._machine import service_user as _owner
 from .._machine.process import data_of
-from .context import CHECK_TIMEOUT, Context, Servers, UpdateRequest, UpdateResult
+from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .defragment import disarm
 from .gate import Gate
 from .raft_snapshot import RaftSnapshot
@@ -41,11 +41,11 @@ from .wait import ExpectedProcess, NotHealthy, StillWaiting, Wait
 CANCEL = "cancel"
 
 
-def _parent_of(path: str) -> str:
+def _parent_directory(path: str) -> str:
     return os.path.dirname(os.path.normpath(path))
 
 
-def _where_unmanaged(process: ObservedProcess) -> dict[str, str]:
+def _unmanaged_directories(process: ObservedProcess) -> dict[str, str]:
     """Return ``ETCD_DATA_DIR`` and, if it is separate, ``ETCD_WAL_DIR`` of a running unmanaged server."""
     data, log = data_of(process)
     return {"ETCD_DATA_DIR": data, **({"ETCD_WAL_DIR": log} if log else {})}
@@ -141,7 +141,7 @@ class ServerUpdate:
         files = context.files.observed()
         settings = process.environment if process is not None and process.keeper is None else files.environment
         if files.environment is None:
-            settings = _where_unmanaged(process) if process is not None else {}
+            settings = _unmanaged_directories(process) if process is not None else {}
         settings = settings or {}
         data = self._relocation.observe(settings, running=process is not None)
         unit = context.service.unit()
@@ -218,7 +218,7 @@ class ServerUpdate:
         if starts:
             self._relocation.validate(data)
             self._validate_ports(host)
-            self._validate_program(host)
+            self._validate_binary(host)
             conflicts = conflicting_drop_ins(host.service.drop_ins, request.unit, request.environment)
             if conflicts:
                 raise Refused(
@@ -261,7 +261,7 @@ class ServerUpdate:
                 remedy="Stop and disable the process that uses the port, or set etcd_client_port and etcd_peer_port.",
             )
 
-    def _validate_program(self, host: _HostState) -> None:
+    def _validate_binary(self, host: _HostState) -> None:
         """Raise ``Refused`` unless the binary that is about to start reports the desired version.
 
         A newer binary could upgrade the data irreversibly.
@@ -458,7 +458,11 @@ class ServerUpdate:
         """
         if host.process is not None:
             with contextlib.suppress(ClientError, InvalidInput):
-                return self._servers.client(local_url(host.process.environment)).versions(timeout=CHECK_TIMEOUT).server
+                return (
+                    self._servers.client(local_url(host.process.environment))
+                    .versions(timeout=CHECK_TIMEOUT_SECONDS)
+                    .server
+                )
         if host.files.release is None:
             return ""
         return self._context.programs.version(host.files.release)
@@ -536,7 +540,7 @@ class ServerUpdate:
             problem = _owner.directory_problem(path, context.owner)
             if problem:
                 if not self._check_mode:
-                    is_next_to_wal = _parent_of(path) == _parent_of(request.wal_dir or "")
+                    is_next_to_wal = _parent_directory(path) == _parent_directory(request.wal_dir or "")
                     _owner.make_directory(path, context.owner, owns_parent=is_next_to_wal)
                 self._record(
                     f"create {path}" if problem == "missing" else f"correct owner and permissions of {path} ({problem})"

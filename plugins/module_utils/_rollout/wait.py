@@ -32,13 +32,13 @@ from .._deployment.server_log import relevant_lines, summary
 from .._machine.progress import IDLE_SERVER
 from .._machine.systemd_jobs import queued_text
 from .._machine.waiting import Waiting
-from .context import CHECK_TIMEOUT, LOGIN_TIMEOUT, Context, Servers, UpdateRequest
+from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
 
 # The timeout of the first health check. Later checks have longer timeouts, because distant members answer more slowly.
-PROBE = 0.25
-FIRST_PAUSE, LAST_PAUSE = 0.05, 0.25
-NOOP_INTERVAL = 2.0  # seconds
-IDLE = 2.0  # seconds; systemd may report "inactive" until it carries out a start
+FIRST_PROBE_TIMEOUT_SECONDS = 0.25
+FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 0.05, 0.25
+NOOP_INTERVAL_SECONDS = 2.0
+MAX_INACTIVE_SECONDS = 2.0  # systemd may report "inactive" until it carries out a start
 MAX_EXITS = 2
 QUEUE_PAUSE_SECONDS = 1.0
 _REJECTION_CHECK_SECONDS = 10.0
@@ -140,12 +140,12 @@ class Wait:
         began = last_noop = clock.monotonic()
         waiting = self._waiting_for(_HEALTH)
         watch, rejection = _Watch(self.context, old=old), _Rejection(self)
-        pause, pid, reason = FIRST_PAUSE, 0, "it did not start"
-        timeout = PROBE
+        pause, pid, reason = FIRST_PAUSE_SECONDS, 0, "it did not start"
+        timeout = FIRST_PROBE_TIMEOUT_SECONDS
         self.servers.forget(local_url(expected.environment))
         while True:
             self.context.lock.renew()
-            if self.commits_noops and clock.monotonic() - last_noop >= NOOP_INTERVAL:
+            if self.commits_noops and clock.monotonic() - last_noop >= NOOP_INTERVAL_SECONDS:
                 self._commit_noop()
                 last_noop = clock.monotonic()
             process, work = watch.step(), None
@@ -159,7 +159,7 @@ class Wait:
                     asked = clock.monotonic()
                     done, answer = self._probe(expected, local_url(process.environment), timeout)
                     is_silent = clock.monotonic() - asked >= timeout
-                    timeout = min(timeout * 2, CHECK_TIMEOUT)
+                    timeout = min(timeout * 2, CHECK_TIMEOUT_SECONDS)
                     # it may have exited right after it answered
                     if done and self.context.observe(process.pid) is not None:
                         return process, answer
@@ -174,12 +174,14 @@ class Wait:
             if self.request.failed_peers or waiting.is_over(clock.monotonic()):
                 raise self._failure(waiting, watch, process, reason, rejection.term)
             if return_after and process is not None and clock.monotonic() - began >= return_after:
-                raise StillWaiting(self._how_far() if waiting.progressed is not None and not rejection.term else "")
+                raise StillWaiting(
+                    self._describe_progress() if waiting.progressed is not None and not rejection.term else ""
+                )
             clock.sleep(pause)
             # check often while the old process ends and when the new one has just started
             pid, previous_pid = process.pid if process is not None else 0, pid
-            longest = QUEUE_PAUSE_SECONDS if watch.queued_behind else LAST_PAUSE
-            pause = FIRST_PAUSE if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
+            longest = QUEUE_PAUSE_SECONDS if watch.queued_behind else MAX_PAUSE_SECONDS
+            pause = FIRST_PAUSE_SECONDS if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
 
     def until_startable(self, *, restarts: bool) -> None:
         """Wait until systemd has run a start that is already queued, or until a restart would not be queued.
@@ -230,12 +232,12 @@ class Wait:
         stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
         return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
 
-    def _how_far(self) -> str:
+    def _describe_progress(self) -> str:
         """Describe how much of the leader's snapshot the server has received, or say that it reads its data."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
             return f"{name} is reading its data"
-        peers = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT)
+        peers = self.context.check_endpoints(self.servers.known(self.request.peers), CHECK_TIMEOUT_SECONDS)
         whole = max((peer.status.db_size for peer in peers if peer.status is not None), default=0)
         return f"{name} has received {size_text(received)}" + (f" of {size_text(whole)}" if whole else "")
 
@@ -248,7 +250,7 @@ class Wait:
         others = self.servers.known(self.request.peers)
         if others:
             with contextlib.suppress(ClientError):
-                on_any(others, lambda client: client.lease_grant(TTL, timeout=LOGIN_TIMEOUT))
+                on_any(others, lambda client: client.lease_grant(TTL, timeout=LOGIN_TIMEOUT_SECONDS))
 
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
         """Check once whether the server is healthy and listed as a started member.
@@ -262,7 +264,7 @@ class Wait:
             return False, reason
         client = self.servers.client(url)
         try:
-            version = client.versions(timeout=CHECK_TIMEOUT).server
+            version = client.versions(timeout=CHECK_TIMEOUT_SECONDS).server
             if expected.version and version != expected.version:
                 raise NotHealthy(f"it answers as etcd {version}, not {expected.version}", alive=True)
             member_id = self._member_id(client) or expected.member_id
@@ -286,7 +288,7 @@ class Wait:
     def _member_id(client: Client) -> str:
         """Return the server's member ID, or an empty string for a learner, which accepts no logins."""
         try:
-            return client.status(timeout=LOGIN_TIMEOUT).member_id
+            return client.status(timeout=LOGIN_TIMEOUT_SECONDS).member_id
         except ForVoters:
             return ""
 
@@ -309,7 +311,9 @@ class _Rejection:
         if context.clock.monotonic() - self._checked >= self._interval_seconds:
             log = context.service.log(since=process.started, lines=_READ_LINES)
             term = stuck_term(context.data(request.data_dir, request.wal_dir)) if failed_to_publish(log) else 0
-            others = context.check_endpoints(self._wait.servers.known(request.peers), CHECK_TIMEOUT) if term else ()
+            others = (
+                context.check_endpoints(self._wait.servers.known(request.peers), CHECK_TIMEOUT_SECONDS) if term else ()
+            )
             self.term = term if rejects_leader(term, others) else 0
             self._checked = context.clock.monotonic()
         return self.term
@@ -384,7 +388,7 @@ class _Watch:
             self._idle_since = moment if self._idle_since is None else self._idle_since
             if had_process or self._exits:
                 self.failed = "it exited"
-            elif moment - self._idle_since >= IDLE:
+            elif moment - self._idle_since >= MAX_INACTIVE_SECONDS:
                 self.failed = "it did not stay up"
 
     def _count_restarts(self, restarts: int) -> None:

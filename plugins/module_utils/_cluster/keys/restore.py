@@ -23,9 +23,9 @@ from ..._data_directory.revisions import KeyRevision, by_key, newest, revisions
 # --- Read any number of keys of a cluster in order, in bounded memory ---
 
 # The number of keys in the first page, and the maximum for any page: later keys may have larger values.
-_FIRST, _MOST = 100, 1000
+_FIRST_PAGE_KEYS, _MAX_PAGE_KEYS = 100, 1000
 # For each page, etcd counts all keys in the requested range. Counting this many keys takes a few milliseconds.
-_COUNTED = 50_000
+_MAX_COUNTED_KEYS = 50_000
 _END = KeyRange.of_prefix(b"").end
 _COMPACTED = "has been compacted"
 
@@ -37,7 +37,7 @@ def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
 
     etcd counts the whole requested range for each page. A range with many keys is therefore split into smaller ranges.
     """
-    first, ends, length = keys.first, [keys.end], _FIRST
+    first, ends, length = keys.first, [keys.end], _FIRST_PAGE_KEYS
     while ends:
         page = read(KeyRange(first, ends[-1]), length)
         yield from page.entries
@@ -45,13 +45,13 @@ def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
             first = ends.pop()
             continue
         last = page.entries[-1].key
-        length = min(next_length(page), _MOST)
-        if page.count > _COUNTED:
-            ends += _ends_within(ends[-1], page.entries[0].key, last)
+        length = min(next_length(page), _MAX_PAGE_KEYS)
+        if page.count > _MAX_COUNTED_KEYS:
+            ends += _subrange_ends(ends[-1], page.entries[0].key, last)
         first = last + b"\0"
 
 
-def _ends_within(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]:
+def _subrange_ends(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]:
     """Yield the end keys of nested ranges that split a large range, from the widest range to the narrowest.
 
     ``first`` and ``last`` are the first and last key of the page just read. Each range covers a prefix of ``last`` that
@@ -96,11 +96,13 @@ def at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) 
 
 # --- Compare a snapshot with the cluster, and compute the necessary writes ---
 
-OWN = b"/quorum.etcd/"  # the prefix of the cluster lock and the collection's other keys, which are never restored
+OWN_PREFIX = (
+    b"/quorum.etcd/"  # the prefix of the cluster lock and the collection's other keys, which are never restored
+)
 
 # etcd's defaults allow transactions of 128 operations and 1.5 MiB.
-_MOST_WRITES, _MOST_BYTES = 128, 1 << 20
-_WRITE_BYTES = 64  # the overhead of a write in a transaction, in addition to its value and twice its key
+_MAX_TRANSACTION_WRITES, _MAX_TRANSACTION_BYTES = 128, 1 << 20
+_WRITE_OVERHEAD_BYTES = 64  # the overhead of a write in a transaction, in addition to its value and twice its key
 
 
 class Difference(t.NamedTuple):
@@ -149,7 +151,7 @@ def differences(
                 key_value = entry
             else:
                 revision = entry
-        if key.startswith(OWN):
+        if key.startswith(OWN_PREFIX):
             continue
         if revision is None or key_value is None or not _has_value(key_value, revision, value_of):
             yield Difference(key, revision, key_value)
@@ -160,7 +162,7 @@ def _has_value(present: KeyValue, stored: KeyRevision, value_of: t.Callable[[Key
     return len(present.value) == stored.size and present.value == value_of(stored)
 
 
-def write_for(difference: Difference, value_of: t.Callable[[KeyRevision], bytes]) -> Write:
+def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], bytes]) -> Write:
     """Build the conditional write that resets a key to its value in the snapshot, or deletes it if it was not there.
 
     The write succeeds only if the key has not changed since the comparison. The lease in the snapshot has expired or is
@@ -176,8 +178,8 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
     batch: list[Write] = []
     size = 0
     for write in writes:
-        own = 2 * len(write.key) + len(write.value or b"") + _WRITE_BYTES
-        if batch and (len(batch) == _MOST_WRITES or size + own > _MOST_BYTES):
+        own = 2 * len(write.key) + len(write.value or b"") + _WRITE_OVERHEAD_BYTES
+        if batch and (len(batch) == _MAX_TRANSACTION_WRITES or size + own > _MAX_TRANSACTION_BYTES):
             yield batch
             batch, size = [], 0
         batch.append(write)
@@ -192,8 +194,8 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
 # changed since it was compared, so an interrupted restore can be repeated.
 
 NAMED = 100  # the maximum number of key names of each kind in the result
-_SHOWN = 5  # the same in the summary text
-_TOO_MUCH = ("too many operations", "request is too large", "larger than max")
+_MAX_SHOWN_KEYS = 5  # the same in the summary text
+_TOO_LARGE_ERRORS = ("too many operations", "request is too large", "larger than max")
 
 
 @dataclasses.dataclass
@@ -210,8 +212,8 @@ class Keys:
             self.names.append(key_text(key))
 
     def __str__(self) -> str:
-        names = ", ".join(map(shortened, self.names[:_SHOWN]))
-        return names + (", …" if self.count > _SHOWN else "")
+        names = ", ".join(map(shortened, self.names[:_MAX_SHOWN_KEYS]))
+        return names + (", …" if self.count > _MAX_SHOWN_KEYS else "")
 
 
 @dataclasses.dataclass
@@ -310,10 +312,10 @@ class Restorer:
         read = at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):
-            if not self._is_left(difference):
-                yield write_for(difference, self._value)
+            if not self._should_skip(difference):
+                yield restoring_write(difference, self._value)
 
-    def _is_left(self, difference: Difference) -> bool:
+    def _should_skip(self, difference: Difference) -> bool:
         """Return whether a differing key must be skipped, because ``delete`` or ``overwrite`` is off.
 
         Also count the key as ``surplus`` or ``newer`` if it is skipped, or as ``unleased`` if it will lose its lease.
@@ -343,7 +345,7 @@ class Restorer:
                     self.restored.add(write)
                 return
         except Rejected as error:
-            if not any(text in str(error.details.get("reason")) for text in _TOO_MUCH):
+            if not any(text in str(error.details.get("reason")) for text in _TOO_LARGE_ERRORS):
                 raise
             kind = self.restored.oversized
         if len(writes) > 1:

@@ -17,13 +17,13 @@ from ..._core.model import size_text
 from ..._core.text import aligned, shortened
 from ..._data_directory.revisions import KeyRevision
 
-_SHARE = 0.05  # a prefix is reported if it takes at least this fraction of all space
-_SAME = 0.9  # a prefix is omitted if a longer prefix takes at least this fraction of its space
-_DEEPEST = 12  # levels of prefixes
-_CLOSED = 1000  # above this many finished prefixes, the small ones are dropped to limit memory
-_TOP = 10
-_ENTRY = 16  # the database's overhead for each entry, in bytes
-_OTHER_FIELDS = 50  # the typical size of an entry's fields other than key and value, in bytes
+_MIN_PREFIX_SHARE = 0.05  # a prefix is reported if it takes at least this fraction of all space
+_DOMINANT_SHARE = 0.9  # a prefix is omitted if a longer prefix takes at least this fraction of its space
+_MAX_PREFIX_DEPTH = 12  # levels of prefixes
+_MAX_FINISHED_PREFIXES = 1000  # above this many finished prefixes, the small ones are dropped to limit memory
+_RANKED_KEYS = 10
+_ENTRY_OVERHEAD_BYTES = 16  # the database's overhead for each entry, in bytes
+_OTHER_FIELDS_BYTES = 50  # the typical size of an entry's fields other than key and value, in bytes
 
 
 @dataclasses.dataclass
@@ -66,7 +66,7 @@ class KeyUsage(t.NamedTuple):
 def of_cluster(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
     """Yield the estimated usage of each key that was read through etcd's API, which does not show the history."""
     for entry in entries:
-        size = len(entry.key) + len(entry.value) + _OTHER_FIELDS
+        size = len(entry.key) + len(entry.value) + _OTHER_FIELDS_BYTES
         yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
 
 
@@ -76,8 +76,8 @@ def of_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsa
         number = stored = 0
         for last in revisions:
             number += 1
-            stored += last.stored + _ENTRY
-        size = 0 if last.deleted else last.stored + _ENTRY
+            stored += last.stored + _ENTRY_OVERHEAD_BYTES
+        size = 0 if last.deleted else last.stored + _ENTRY_OVERHEAD_BYTES
         yield KeyUsage(key, Usage(not last.deleted, size, bool(last.lease), number, stored - size), last.version)
 
 
@@ -89,7 +89,7 @@ class Top:
 
     def add(self, number: int, key: bytes) -> None:
         """Add a key to the ranking if its number is among the ten highest so far."""
-        if len(self._heap) < _TOP:
+        if len(self._heap) < _RANKED_KEYS:
             heapq.heappush(self._heap, (number, key))
         elif number > self._heap[0][0]:
             heapq.heapreplace(self._heap, (number, key))
@@ -125,7 +125,7 @@ class Summary:
                 (prefix, usage)
                 for prefix, usage in self._closed.items()
                 if not any(
-                    other != prefix and other.startswith(prefix) and part.space >= _SAME * usage.space
+                    other != prefix and other.startswith(prefix) and part.space >= _DOMINANT_SHARE * usage.space
                     for other, part in self._closed.items()
                 )
             ),
@@ -137,7 +137,7 @@ class Summary:
         if self._open and not key.startswith(self._open[-1][0]):
             self._close(key)
         end = len(self._open[-1][0]) if self._open else 1  # most keys begin with a slash
-        while len(self._open) < _DEEPEST:
+        while len(self._open) < _MAX_PREFIX_DEPTH:
             end = key.find(b"/", end) + 1
             if not end:
                 break
@@ -156,19 +156,19 @@ class Summary:
             if self._open:
                 self._open[-1][1].add(usage)
             self._closed[prefix] = usage
-        if len(self._closed) > _CLOSED:
+        if len(self._closed) > _MAX_FINISHED_PREFIXES:
             self._forget()
 
     def _forget(self) -> None:
         """Drop the finished prefixes below 5 % of the space so far. Their share can only shrink with more keys."""
-        least = _SHARE * self.total.space
+        least = _MIN_PREFIX_SHARE * self.total.space
         self._closed = {prefix: usage for prefix, usage in self._closed.items() if usage.space >= least}
 
 
 # --- The result of the module ``usage_info`` as text ---
 
-_SHOWN = 5  # rows in the tables of the largest and the most often written keys
-_NAME = 60  # terminal columns for a key or prefix
+_MAX_SHOWN_KEYS = 5  # rows in the tables of the largest and the most often written keys
+_NAME_COLUMNS = 60  # terminal columns for a key or prefix
 
 
 def text_of(result: t.Mapping[str, t.Any]) -> str:
@@ -179,9 +179,9 @@ def text_of(result: t.Mapping[str, t.Any]) -> str:
     lines = [
         f"keys: {total['count']:,} with {size_text(total['size'])}"
         + (f", and {size_text(history)} of history" if history is not None else ""),
-        *_prefixes(result["prefixes"], total),
-        *_keys("LARGEST KEYS", "SIZE", [(entry["key"], size_text(entry["size"])) for entry in result["largest"]]),
-        *_keys("MOST OFTEN WRITTEN", "WRITES", often),
+        *_prefix_table(result["prefixes"], total),
+        *_key_table("LARGEST KEYS", "SIZE", [(entry["key"], size_text(entry["size"])) for entry in result["largest"]]),
+        *_key_table("MOST OFTEN WRITTEN", "WRITES", often),
         f"  leases: {result['leases']:,}, keys with a lease: {total['leased']:,}",
         f"  file: {size_text(file['size'])}, of which a defragmentation would free {size_text(file['free'])}",
     ]
@@ -193,7 +193,7 @@ def text_of(result: t.Mapping[str, t.Any]) -> str:
     return "\n".join(lines)
 
 
-def _prefixes(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
+def _prefix_table(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
     """Return the lines of the table of prefixes, or no lines if there are no prefixes."""
     if not prefixes:
         return []
@@ -215,11 +215,11 @@ def _space(entry: t.Mapping[str, t.Any]) -> int:
 def _cell(name: str, value: t.Any) -> str:
     """Format the value of the column ``name`` in the table of prefixes."""
     if name == "prefix":
-        return shortened(value, _NAME)
+        return shortened(value, _NAME_COLUMNS)
     return f"{value:,}" if name == "count" else size_text(value)
 
 
-def _keys(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
+def _key_table(title: str, unit: str, keys: t.Sequence[tuple[str, str]]) -> list[str]:
     """Return the lines of a two-column table with the first five keys, or no lines if there are no keys."""
-    rows = [(shortened(name, _NAME), number) for name, number in keys[:_SHOWN]]
+    rows = [(shortened(name, _NAME_COLUMNS), number) for name, number in keys[:_MAX_SHOWN_KEYS]]
     return aligned([(title, unit), *rows]) if rows else []

@@ -90,7 +90,7 @@ class Accounts:
                 login = "refused" if set_unseen and not user.certificate else ""
         calls = user_calls(user, roles, login)
         needed = user.name in (ROOT, self._own_name())  # etcd needs root, and this run needs its own user
-        if needed and any(map(_takes_root, calls)) and self._log_in("", "") != "off":
+        if needed and any(map(_removes_root_role, calls)) and self._log_in("", "") != "off":
             raise Refused(
                 f"{user.name} would lose the role root, which it needs while authentication is on.",
                 remedy="Keep its role and its login method unchanged"
@@ -204,7 +204,7 @@ class Accounts:
         return "accepted"
 
 
-def _takes_root(call: Call) -> bool:
+def _removes_root_role(call: Call) -> bool:
     """Return whether the call deletes a user, or revokes the role root from a user."""
     return call.name == "UserDelete" or (call.name == "UserRevokeRole" and call.request["role"] == ROOT)
 

@@ -52,7 +52,7 @@ def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) ->
     for access in ACCESS:
         for text in keys_by_access.get(access) or ():
             keys = KeyRange.parse(text)
-            permissions[keys] = _both(permissions.get(keys), access)
+            permissions[keys] = _combine_access(permissions.get(keys), access)
     return permissions
 
 
@@ -68,7 +68,7 @@ def show_permissions(permissions: Permissions | None) -> dict[str, list[str]]:
 def desired_permissions(observed: Permissions | None, desired: Permissions, *, append: bool) -> dict[KeyRange, str]:
     """Return the permissions that a role should end up with: ``desired``, merged with ``observed`` if ``append``."""
     kept = dict(observed or {}) if append else {}
-    return {**kept, **{keys: _both(kept.get(keys), access) for keys, access in desired.items()}}
+    return {**kept, **{keys: _combine_access(kept.get(keys), access) for keys, access in desired.items()}}
 
 
 def role_calls(role: str, observed: Permissions | None, desired: Permissions | None) -> Calls:
@@ -126,6 +126,6 @@ def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls
     return tuple(calls)
 
 
-def _both(first: str | None, second: str) -> str:
+def _combine_access(first: str | None, second: str) -> str:
     """Combine two kinds of access: different kinds give ``readwrite``. ``first`` may be ``None``."""
     return second if first in (None, second) else "readwrite"

@@ -16,13 +16,13 @@ import typing as t
 
 TLS = "tls"  # the directory of these certificates, see key_directory
 
-_AUTHORITY = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
-_OWN = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_AUTHORITY.pattern}")
+_CA_FILE = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
+_MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_CA_FILE.pattern}")
 
 
 def is_authority(path: str) -> bool:
     """Return whether a file is named like the CA files that the collection writes."""
-    return _AUTHORITY.fullmatch(posixpath.basename(path)) is not None
+    return _CA_FILE.fullmatch(posixpath.basename(path)) is not None
 
 
 def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
@@ -36,4 +36,4 @@ def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
 
     The result is empty unless the directory has a CA file that the collection has named.
     """
-    return tuple(name for name in names if _OWN.fullmatch(name)) if any(map(is_authority, names)) else ()
+    return tuple(name for name in names if _MANAGED_FILE.fullmatch(name)) if any(map(is_authority, names)) else ()

@@ -14,7 +14,7 @@ import json
 import re
 import typing as t
 
-from .flags import text_of, variable_of
+from .flags import setting_text, variable_of
 
 MAX_FILE_BYTES = 256 * 1024
 # Aliases can make a small document arbitrarily large.
@@ -59,7 +59,7 @@ def parse_file(content: bytes) -> dict[str, str]:
     if not content.strip() or len(content) > MAX_FILE_BYTES:
         return {}
     try:
-        settings = {flag: text_of(value) for flag, value in _flags(_load(content))}
+        settings = {flag: setting_text(value) for flag, value in _flags(_load(content))}
     except RecursionError:  # deep nesting, or an alias inside its own anchor
         return {}
     return {variable_of(_FLAGS_WITH_OTHER_NAMES.get(flag, flag)): text for flag, text in settings.items() if text}

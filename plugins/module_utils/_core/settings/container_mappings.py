@@ -84,7 +84,7 @@ def shares_network(container: t.Mapping[str, t.Any]) -> bool:
 def reaches_clients(environment: t.Mapping[str, str], published: Published) -> bool:
     """Return whether clients outside the container can reach the server through a published port."""
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
-    return any(_places(urllib.parse.urlsplit(url.strip()), published) for url in urls)
+    return any(_published_addresses(urllib.parse.urlsplit(url.strip()), published) for url in urls)
 
 
 def seen_from_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:
@@ -95,12 +95,12 @@ def seen_from_host(environment: t.Mapping[str, str], published: Published) -> di
     """
     settings = {**{name: url for name, url in _DEFAULTS.items() if not environment.get(name)}, **environment}
     return {
-        name: _translated(value, published) if name.startswith("ETCD_LISTEN_") and value else value
+        name: _translate_urls(value, published) if name.startswith("ETCD_LISTEN_") and value else value
         for name, value in settings.items()
     }
 
 
-def _translated(urls: str, published: Published) -> str:
+def _translate_urls(urls: str, published: Published) -> str:
     """Replace each of a container's comma-separated listen URLs with its published addresses, or with loopback."""
     found: dict[tuple[str, str], str] = {}
     for url in urls.split(","):
@@ -110,7 +110,7 @@ def _translated(urls: str, published: Published) -> str:
             continue
         port = str(parts.port or "")
         _host, _colon, own = next(iter(published.get(port, ())), port).rpartition(":")
-        for place in _places(parts, published) or [f"127.0.0.1:{own or port}"]:
+        for place in _published_addresses(parts, published) or [f"127.0.0.1:{own or port}"]:
             host, _colon, host_port = place.rpartition(":")
             found[host, host_port] = f"{parts.scheme}://{place}"
     # A wildcard address covers all other addresses with the same port, and 0.0.0.0 covers IPv6 too.
@@ -118,7 +118,7 @@ def _translated(urls: str, published: Published) -> str:
     return ",".join(url for (host, port), url in found.items() if everywhere.get(port, host) == host)
 
 
-def _places(url: urllib.parse.SplitResult, published: Published) -> t.Sequence[str]:
+def _published_addresses(url: urllib.parse.SplitResult, published: Published) -> t.Sequence[str]:
     """Return the ``HOST:PORT`` addresses at which the host publishes a listen URL of the container.
 
     The result is empty for a URL on the container's loopback interface, which no published port reaches.

@@ -16,7 +16,7 @@ import unicodedata
 from ..errors import InvalidInput
 
 # The kernel's limit for `KEY=value` with its terminating zero byte: 32 pages.
-LARGEST = 128 * 1024
+MAX_VARIABLE_BYTES = 128 * 1024
 
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*\Z")
 # Values that need no quotes for systemd, Docker, Podman and shells.
@@ -41,7 +41,7 @@ def render_quoted(environment: t.Mapping[str, str]) -> str:
 
     :raises InvalidInput: a key or value cannot be represented.
     """
-    return "".join(f"{key}={_quoted(value)}\n" for key, value in _checked(environment))
+    return "".join(f"{key}={_quoted(value)}\n" for key, value in _validated_items(environment))
 
 
 def render_raw(environment: t.Mapping[str, str]) -> str:
@@ -49,7 +49,7 @@ def render_raw(environment: t.Mapping[str, str]) -> str:
 
     :raises InvalidInput: a key or value cannot be represented.
     """
-    return "".join(f"{key}={value}\n" for key, value in _checked(environment))
+    return "".join(f"{key}={value}\n" for key, value in _validated_items(environment))
 
 
 def unprintable(value: str) -> bool:
@@ -59,7 +59,7 @@ def unprintable(value: str) -> bool:
 
 def too_large(key: str, value: str) -> bool:
     """Return whether a variable is so large that the kernel would refuse to start a process with it."""
-    return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > LARGEST
+    return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > MAX_VARIABLE_BYTES
 
 
 def parse(text: str) -> dict[str, str]:
@@ -85,7 +85,7 @@ def _quoted(value: str) -> str:
     return '"' + _SPECIAL.sub(r"\\\1", value) + '"'
 
 
-def _checked(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
+def _validated_items(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, str]]:
     """Yield the names and values of the variables, sorted by name.
 
     :raises InvalidInput: a name is invalid, or a value has control characters or is too large.
@@ -111,10 +111,10 @@ def _assignments(text: str) -> t.Iterator[tuple[str, str]]:
     """
     for line in _LINE_OF_SYSTEMD.finditer(text):
         if line["equals"]:
-            value = "".join(single or _joined(_ESCAPED, double) for single, double in _PART.findall(line["quoted"]))
-            yield line["key"].rstrip(" \t"), value + _joined(_ESCAPED_BARE, line["bare"])
+            value = "".join(single or _unescape(_ESCAPED, double) for single, double in _PART.findall(line["quoted"]))
+            yield line["key"].rstrip(" \t"), value + _unescape(_ESCAPED_BARE, line["bare"])
 
 
-def _joined(escaped: t.Pattern[str], text: str) -> str:
+def _unescape(escaped: t.Pattern[str], text: str) -> str:
     """Resolve the backslash escapes that match ``escaped``, and join continued lines."""
     return escaped.sub(lambda match: match[1] or "", text)

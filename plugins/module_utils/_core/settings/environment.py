@@ -18,7 +18,7 @@ SECRETS = frozenset({"ETCD_DISCOVERY_PASSWORD"})
 BOOTSTRAP = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_INITIAL_CLUSTER", "ETCD_DISCOVERY")
 
 # Variables that etcd reads, but that describe the machine. The collection does not manage them.
-NO_SETTINGS = ("ETCD_UNSUPPORTED_ARCH",)
+UNMANAGED_VARIABLES = ("ETCD_UNSUPPORTED_ARCH",)
 
 # Prefix of the variables with digests of files, see ``startup_files``.
 FILE_DIGEST = "QUORUM_DIGEST_"
@@ -80,7 +80,7 @@ def changes(
         for key in sorted({*before, *after})
         if before.get(key) != after.get(key)
         and not key.startswith(ignore)
-        and key not in NO_SETTINGS
+        and key not in UNMANAGED_VARIABLES
         and (not key.startswith(FILE_DIGEST) or (key in before and key in after))
     ]
     return tuple(Change(key, before.get(key), after.get(key)) for key in keys)

@@ -40,10 +40,10 @@ def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
     return variables
 
 
-def text_of(value: t.Any) -> str:
+def setting_text(value: t.Any) -> str:
     """Convert a JSON or YAML value to the string that etcd expects in a variable."""
     if isinstance(value, list):
-        return ",".join(map(text_of, value))
+        return ",".join(map(setting_text, value))
     return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)
 
 

@@ -28,12 +28,12 @@ STARTER = re.compile(
     r"|(?:busybox|dumb-init|env|flock|runuser|setpriv|su|sudo|systemd-cat|time|timeout|tini)\Z"
 )
 # Directives whose assignments accumulate instead of replacing each other. Commands are among them.
-_LISTS = re.compile(
+_LIST_DIRECTIVES = re.compile(
     r"Exec|(?:Unset)?Environment|(?:After|Alias|Before|BindsTo|Conflicts|On(?:Failure|Success)|PartOf"
     r"|Re(?:quire[sd](?:By)?|quisite)|RequiresMountsFor|Upholds|WantedBy|Wants)\Z"
 )
 # Directives that control how etcd starts, stops and is sandboxed. The collection's unit has its own equivalents.
-_OWN = re.compile(
+_REPLACED_DIRECTIVES = re.compile(
     r"(?:Ambient|Capability|Configuration|Group|Inaccessible|Kill|LockPersonality|Logs|MemoryDeny|NoNew|Notify"
     r"|Private(?!Network)|Protect|Read(?:Only|Write)|Remove|Restart|Restrict|Runtime|Secure|Send|StartLimit|State"
     r"|Supplementary|SystemCall|Timeout|User|X-)\w*\Z"
@@ -44,7 +44,7 @@ _OWN = re.compile(
 )
 # Values that are not worth reporting: units that precede every service or that only containers need, the aliases that
 # packages add, two specifiers that Podman writes for a container, and "no".
-_USUAL = re.compile(
+_IGNORED_VALUES = re.compile(
     r"(?:basic|default|local-fs|multi-user|network|network-online|nss-lookup|remote-fs|sysinit|syslog|system|time-sync)"
     r"\.target\Z|(?:containerd|docker|etcd[23]?|podman|(?:NetworkManager|systemd-networkd)-wait-online)"
     r"\.(?:service|socket)\Z|%N\Z|%t/containers\Z|no\Z"
@@ -72,7 +72,7 @@ def directives(unit: str) -> dict[str, list[str]]:
             continue
         if not value:
             values.pop(name, None)
-        elif _LISTS.match(name):
+        elif _LIST_DIRECTIVES.match(name):
             values.setdefault(name, []).append(value)
         else:
             values[name] = [value]
@@ -86,7 +86,7 @@ def of_unit(unit: str) -> dict[str, list[str]]:
     """
     found: dict[str, list[str]] = {}
     for name, values in directives(unit).items():
-        if _OWN.match(name):
+        if _REPLACED_DIRECTIVES.match(name):
             continue
         if name.startswith("Exec"):
             commands = [value.lstrip("-+!@:") for value in values if value.lstrip("-+!@:").split()]
@@ -96,8 +96,8 @@ def of_unit(unit: str) -> dict[str, list[str]]:
             else:
                 words = [program for command in commands for program in _program_to_keep(command)]
         else:
-            words = [word for value in values for word in (value.split() if _LISTS.match(name) else [value])]
-            words = [word for word in words if not _USUAL.match(word)]
+            words = [word for value in values for word in (value.split() if _LIST_DIRECTIVES.match(name) else [value])]
+            words = [word for word in words if not _IGNORED_VALUES.match(word)]
         if words:
             found[name] = words
     return found
@@ -164,7 +164,7 @@ def without(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]
     lost = {}
     for name, values in before.items():
         kept = [word.strip("-+!@:\"'") for value in after.get(name, ()) for word in value.split()]
-        if name in after and not _LISTS.match(name) and not _is_lower(after[name][-1], values[-1]):
+        if name in after and not _LIST_DIRECTIVES.match(name) and not _is_lower(after[name][-1], values[-1]):
             continue
         missing = tuple(value for value in values if value not in kept)
         if missing:

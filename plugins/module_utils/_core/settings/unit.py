@@ -14,13 +14,13 @@ import typing as t
 
 from ..model import Change, ObservedProcess, ObservedService
 from .envfile import parse
-from .environment import NO_SETTINGS
+from .environment import UNMANAGED_VARIABLES
 from .surroundings import directives
 
 # A process does not show which unit started it, so this variable in its environment holds a digest of the unit.
 DIGEST = "QUORUM_CONFIG_DIGEST"
 
-_OURS = ("ETCD_", "QUORUM_")
+_MANAGED_PREFIXES = ("ETCD_", "QUORUM_")
 # Lines that later versions of the collection added to units. A server that was started without them needs no restart:
 # proxy variables are detected in its environment, it would have failed if it lacked a capability that it needs, and how
 # it is stopped or restarted does not affect the running process.
@@ -39,7 +39,7 @@ _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
 
 def digest(unit: str) -> str:
     """Return a short SHA-256 digest of a unit, ignoring comments and lines that do not require a restart."""
-    return hashlib.sha256(_significant(unit).encode()).hexdigest()[:16]
+    return hashlib.sha256(_significant_lines(unit).encode()).hexdigest()[:16]
 
 
 def unit_drift(
@@ -57,7 +57,7 @@ def unit_drift(
     """
     if process.proxy:
         return (Change("proxy", process.proxy, None),)
-    edited = _significant(written or "").strip() != _significant(desired).strip()
+    edited = _significant_lines(written or "").strip() != _significant_lines(desired).strip()
     has_written = process.started + 1 >= service.defined
     if service.defined and (has_written if edited else interrupted and not has_written):
         return (Change("unit", "edited", "desired"),)
@@ -108,12 +108,15 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
         words = words_of(value)
         if directive == "Environment":
-            names = [word.partition("=")[0] for word in words if word.startswith(_OURS)]
-            found += [name for name in names if name not in NO_SETTINGS]
+            names = [word.partition("=")[0] for word in words if word.startswith(_MANAGED_PREFIXES)]
+            found += [name for name in names if name not in UNMANAGED_VARIABLES]
         elif (
             directive == "ExecStart"
-            or (directive == "UnsetEnvironment" and any(word.startswith(_OURS) for word in words))
-            or (directive == "EnvironmentFile" and any(key.startswith(_OURS) for key in parse(read(value) or "")))
+            or (directive == "UnsetEnvironment" and any(word.startswith(_MANAGED_PREFIXES) for word in words))
+            or (
+                directive == "EnvironmentFile"
+                and any(key.startswith(_MANAGED_PREFIXES) for key in parse(read(value) or ""))
+            )
         ):
             found.append(directive)
     return tuple(dict.fromkeys(found))
@@ -165,7 +168,7 @@ def conflicting_drop_ins(
     ]
 
 
-def _significant(unit: str) -> str:
+def _significant_lines(unit: str) -> str:
     """Return the unit without comments and without the lines that do not require a restart."""
     lines = _ADDED_LATER.sub("", unit).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -34,12 +34,12 @@ from ..._machine.waiting import Waiting
 
 # How long a query is held. The C library gives up after five seconds.
 _QUERY_LIMIT = 4.0
-_PAUSE = 0.01
+_PAUSE_SECONDS = 0.01
 # The time that the server has to answer the queries that it has already received.
-_SETTLE = 0.1
-_MOST_WAITING = 32
+_IN_FLIGHT_SECONDS = 0.1
+_MAX_HELD_QUERIES = 32
 # The largest answer that every client accepts over UDP.
-_UDP_SIZE = 512
+_MAX_UDP_BYTES = 512
 
 
 class DnsService(SystemdService):
@@ -69,12 +69,12 @@ def queries_wait(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
         sockets = [
             stack.enter_context(sock) for address in addresses for sock in [_bind(address, port)] if sock is not None
         ]
-        pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(_MOST_WAITING))
+        pool = stack.enter_context(concurrent.futures.ThreadPoolExecutor(_MAX_HELD_QUERIES))
         restarted = threading.Event()
         threads = [threading.Thread(target=_receive, args=(sock, pool, restarted)) for sock in sockets]
         for thread in threads:
             thread.start()
-        time.sleep(_SETTLE)
+        time.sleep(_IN_FLIGHT_SECONDS)
         try:
             yield
         finally:
@@ -95,7 +95,7 @@ def _bind(address: str, port: int) -> socket.socket | None:
     except OSError:
         sock.close()
         return None
-    sock.settimeout(_PAUSE)
+    sock.settimeout(_PAUSE_SECONDS)
     return sock
 
 
@@ -104,19 +104,19 @@ def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, r
 
     After the restart, accept only a limited number of queries, in case the server's own socket does not receive them.
     """
-    remaining = _MOST_WAITING
+    remaining = _MAX_HELD_QUERIES
     while remaining:
         try:
-            query, client = sock.recvfrom(_UDP_SIZE)
+            query, client = sock.recvfrom(_MAX_UDP_BYTES)
         except socket.timeout:
             if restarted.is_set():
                 return
         else:
-            pool.submit(_pass_on, sock, query, client, time.monotonic() + _QUERY_LIMIT)
+            pool.submit(_forward_query, sock, query, client, time.monotonic() + _QUERY_LIMIT)
             remaining -= restarted.is_set()
 
 
-def _pass_on(sock: socket.socket, query: bytes, client: t.Any, deadline: float) -> None:
+def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: float) -> None:
     """Forward a UDP query to the local server over TCP, retrying until ``deadline``, and send the answer back."""
     host, port = sock.getsockname()[:2]
     server = ({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port)
@@ -124,9 +124,9 @@ def _pass_on(sock: socket.socket, query: bytes, client: t.Any, deadline: float) 
         with contextlib.suppress(OSError):
             answer = _ask(server, query)
             if answer:
-                sock.sendto(answer if len(answer) <= _UDP_SIZE else _truncated(query), client)
+                sock.sendto(answer if len(answer) <= _MAX_UDP_BYTES else _truncated(query), client)
                 return
-        time.sleep(_PAUSE)
+        time.sleep(_PAUSE_SECONDS)
 
 
 def _ask(server: tuple[str, int], query: bytes) -> bytes:
@@ -155,9 +155,9 @@ _CONFIG = "/etc/dnsmasq.conf"
 # The distributions' directory for more configuration files.
 _DIRECTORY = "/etc/dnsmasq.d"
 _NAME = "quorum-etcd"
-_STARTS_WITHIN = 15.0
-_POLL = 0.1
-_CONNECT_LIMIT = 2.0
+_START_TIMEOUT_SECONDS = 15.0
+_POLL_SECONDS = 0.1
+_CONNECT_TIMEOUT_SECONDS = 2.0
 # Matches the service, host name and port of each member's SRV record.
 _SERVERS = re.compile(r"(?m)^srv-host=(_etcd-server[^,]*),([^,]+),(\d+)")
 _OTHER_INVENTORY = (
@@ -166,7 +166,7 @@ _OTHER_INVENTORY = (
 )
 
 
-class Holder(t.NamedTuple):
+class PortHolder(t.NamedTuple):
     """A process that listens on the DNS port. ``unit`` is its systemd service, or an empty string."""
 
     pid: int
@@ -215,7 +215,7 @@ class Dnsmasq:
         self._port = port
         self._root = root
         self._proc = os.path.join(root, "proc")
-        self.service = self._service_of(service)
+        self.service = self._dns_service(service)
 
     def add(
         self,
@@ -271,7 +271,7 @@ class Dnsmasq:
 
     # observe
 
-    def _service_of(self, unit: str) -> SystemdService:
+    def _dns_service(self, unit: str) -> SystemdService:
         """Return a controller for the systemd service ``unit`` that holds DNS queries during a restart."""
 
         def addresses() -> set[str]:
@@ -287,14 +287,14 @@ class Dnsmasq:
         """Return the path of the managed file in ``/etc/dnsmasq.d``."""
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")
 
-    def _servers(self, holders: t.Sequence[Holder]) -> list[Server]:
+    def _servers(self, holders: t.Sequence[PortHolder]) -> list[Server]:
         """Return the running dnsmasq processes that are the main process of a systemd service."""
         servers = []
         for pid in _process.every(root=self._proc):
-            program = _program(pid, self._proc)
+            program = _executable(pid, self._proc)
             unit = _unit(pid, self._proc) if os.path.basename(program) == "dnsmasq" else ""
             # a dnsmasq of libvirt or NetworkManager is not the main process of its service
-            if unit and self._service_of(unit).observed().main_pid == pid:
+            if unit and self._dns_service(unit).observed().main_pid == pid:
                 command = (program, *_process.arguments(pid, root=self._proc)[1:])
                 path = self._path(command[1:])
                 servers.append(Server(unit, command, path, any(holder.pid == pid for holder in holders)))
@@ -321,7 +321,7 @@ class Dnsmasq:
                 return os.path.join(directory, f"{_NAME}{ending}")
         return ""
 
-    def _holders(self) -> list[Holder]:
+    def _holders(self) -> list[PortHolder]:
         """Return the processes that listen on the DNS port over TCP or UDP."""
         served = _process.sockets_of("tcp", "udp", root=self._proc)
         sockets = {link: address for link, (address, port) in served.items() if port == self._port}
@@ -329,11 +329,11 @@ class Dnsmasq:
         for pid in _process.every(root=self._proc) if sockets else ():
             addresses = {sockets[link] for link in _process.files(pid, root=self._proc) if link in sockets}
             if addresses:
-                program = os.path.basename(_program(pid, self._proc))
-                holders.append(Holder(pid, program, _unit(pid, self._proc), tuple(sorted(addresses))))
+                program = os.path.basename(_executable(pid, self._proc))
+                holders.append(PortHolder(pid, program, _unit(pid, self._proc), tuple(sorted(addresses))))
         return holders
 
-    def _check_free(self, observed: ObservedService, holders: t.Sequence[Holder], listen: t.Sequence[str]) -> None:
+    def _check_free(self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]) -> None:
         """Check that a dedicated dnsmasq could be installed.
 
         :raises Refused: a service with the same name exists, or another process listens on a needed address.
@@ -409,7 +409,7 @@ class Dnsmasq:
 
     def _restart(self, server: Server) -> None:
         """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again."""
-        service = self._service_of(server.unit)
+        service = self._dns_service(server.unit)
         previous, since = service.observed().main_pid, time.time()
         service.restart()
         self._wait(service, since, previous, serves=server.serves)
@@ -429,7 +429,7 @@ class Dnsmasq:
         :param since: the Unix time from which journal lines are quoted in the error.
         :raises ServiceError: the service has failed, or the wait has timed out.
         """
-        waiting = Waiting(f"the start of {service.name}", time.monotonic(), _STARTS_WITHIN)
+        waiting = Waiting(f"the start of {service.name}", time.monotonic(), _START_TIMEOUT_SECONDS)
         while True:
             observed = service.observed()
             runs = observed.state == "active" and observed.main_pid not in (0, previous)
@@ -442,7 +442,7 @@ class Dnsmasq:
                     f"{'; '.join(log[-2:])}.",
                     remedy=f"Check `systemctl status {service.name}`.",
                 )
-            time.sleep(_POLL)
+            time.sleep(_POLL_SECONDS)
 
 
 def verify_configuration(run: RunCommand, command: t.Sequence[str], service: str, text: str = "") -> None:
@@ -493,21 +493,21 @@ def refuse_lost_members(before: str, after: str, path: str) -> None:
     :raises Refused: a member that would lose its record is running, or may be running in an unknown cluster.
     """
     kept = set(re.split(r"[\s,]+", after))
-    known = {_cluster_of(service) for service, _name, _port in _SERVERS.findall(after)}
+    known = {_service_without_tls(service) for service, _name, _port in _SERVERS.findall(after)}
     addresses = dict(re.findall(r"(?m)^host-record=([^,]+),([^,\n]+)", before))
     running, unknown = [], []
     for service, name, port in sorted(set(_SERVERS.findall(before))):
         address = addresses.get(name, name)
         if not kept.isdisjoint((name, address)):
-            known.add(_cluster_of(service))
+            known.add(_service_without_tls(service))
             continue
         try:
-            socket.create_connection((address, int(port)), timeout=_CONNECT_LIMIT).close()
+            socket.create_connection((address, int(port)), timeout=_CONNECT_TIMEOUT_SECONDS).close()
             running.append(name)
         except ConnectionRefusedError:
             continue
         except OSError as error:
-            unknown.append((_cluster_of(service), f"{name} ({error.strerror or error})"))
+            unknown.append((_service_without_tls(service), f"{name} ({error.strerror or error})"))
     if running:
         raise Refused(
             f"The records of members that are running would be removed from this host: {', '.join(running)}.",
@@ -522,7 +522,7 @@ def refuse_lost_members(before: str, after: str, path: str) -> None:
         )
 
 
-def _cluster_of(service: str) -> str:
+def _service_without_tls(service: str) -> str:
     """Return an SRV service name without ``-ssl``, which identifies its cluster with or without TLS."""
     return service.replace("_etcd-server-ssl", "_etcd-server", 1)
 
@@ -541,7 +541,7 @@ def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> 
     return ""
 
 
-def _program(pid: int, proc: str) -> str:
+def _executable(pid: int, proc: str) -> str:
     """Return the path of a process's executable, even if the file has been deleted."""
     return _process.executable(pid, root=proc).replace(" (deleted)", "")
 

@@ -40,7 +40,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
         mode = stat.S_IMODE(os.stat(path).st_mode) if os.path.exists(path) else _MODE
         with changing(path, "written"):
             write_mounted(path, after, mode, errors="surrogateescape")
-    return _shown(before), _shown(after)
+    return _displayable(before), _displayable(after)
 
 
 def _read(path: str) -> str:
@@ -51,6 +51,6 @@ def _read(path: str) -> str:
     return ""
 
 
-def _shown(text: str) -> str:
+def _displayable(text: str) -> str:
     """Replace the bytes that are not valid UTF-8 with U+FFFD, so that the content can be displayed."""
     return text.encode(errors="surrogateescape").decode(errors="replace")

@@ -96,7 +96,7 @@ _BY_OWNER = {
 }
 
 
-def owner_of(target: str, text: str, is_running: t.Callable[[str], bool]) -> str:
+def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) -> str:
     """Return the name of the program that generates a resolv.conf, or an empty string if none is recognized.
 
     The program is recognized by the link target, by a comment in ``text``, or as a running DHCP client.
@@ -196,7 +196,7 @@ class ResolvConf:
         original = saved if managed else self._path
         # If the previous file was removed or is a dangling link, the managed file has the same settings.
         previous = parse(read_text(original) or text)
-        owner = owner_of(_target(original), read_text(original), self._is_running)
+        owner = detect_owner(_target(original), read_text(original), self._is_running)
         unfinished = os.path.lexists(self._unfinished)
         return State(
             kind=self._kind(),
@@ -210,7 +210,7 @@ class ResolvConf:
             previous_text=_previous_text(saved),
             unfinished=unfinished,
             verified="" if not managed else read_text(self._unfinished) if unfinished else text,
-            owner_stopped=self._is_stopped(owner),
+            owner_stopped=self._is_owner_overridden(owner),
         )
 
     def manage(
@@ -279,7 +279,7 @@ class ResolvConf:
             if not state.managed:
                 self._save_previous()
             if not state.is_settled:
-                warnings = self._stop_owner(state.owner)
+                warnings = self._override_owner(state.owner)
             if text != state.text:
                 self._write(text)
         except Refused as error:
@@ -395,12 +395,12 @@ class ResolvConf:
         installed = override is not None and os.path.isdir(os.path.dirname(self._at(override.path)))
         return override if installed else None
 
-    def _is_stopped(self, owner: str) -> bool:
+    def _is_owner_overridden(self, owner: str) -> bool:
         """Return whether the override for ``owner`` is in place, or no override applies to it."""
         override = self._override_for(owner)
         return override is None or read_text(self._at(override.path)) == override.text
 
-    def _stop_owner(self, owner: str) -> list[str]:
+    def _override_owner(self, owner: str) -> list[str]:
         """Install the override that keeps ``owner`` from rewriting resolv.conf, and reload the program.
 
         Return a warning if the user must configure the program, or if the reload has failed.
@@ -446,7 +446,7 @@ class ResolvConf:
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
             addresses += parse(read_text(self._at(_UPLINKS))).nameservers or parse(text).nameservers
-        return tuple(dict.fromkeys(filter(_is_elsewhere, addresses)))
+        return tuple(dict.fromkeys(filter(_is_remote_address, addresses)))
 
     def _locked(self, check_mode: bool) -> t.ContextManager[None]:
         """Return a lock for changes, or a no-op in check mode. Several inventory hosts may be the same machine."""
@@ -530,7 +530,7 @@ def _was_missing(previous_text: str) -> bool:
     return previous_text in (NO_PREVIOUS, FIRST_NO_PREVIOUS)
 
 
-def _is_elsewhere(address: str) -> bool:
+def _is_remote_address(address: str) -> bool:
     """Return whether the string is an IP address other than a loopback address."""
     ip = ip_of(address.partition("%")[0])
     return ip is not None and not ip.is_loopback

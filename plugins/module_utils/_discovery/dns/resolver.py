@@ -41,9 +41,9 @@ else:
 RESOLV_CONF = "/etc/resolv.conf"
 _SYSTEM_PYTHONS = ("/usr/libexec/platform-python", "/usr/bin/python3")
 # A query is sent again after this time, because UDP packets may be lost.
-_TRY = 1.0
-_MOST_ALIASES = 8
-_LARGEST_PACKET = 65535
+_RETRY_SECONDS = 1.0
+_MAX_ALIASES = 8
+_MAX_PACKET_BYTES = 65535
 
 Rows = t.Tuple[t.Tuple[t.Any, ...], ...]
 
@@ -127,7 +127,7 @@ class Resolver:
         owner = dns.name.from_text(name)
         aliases: list[str] = []
         ttls: list[int] = []
-        while len(aliases) <= _MOST_ALIASES:
+        while len(aliases) <= _MAX_ALIASES:
             records = [rrset for rrset in message.answer if rrset.name == owner and rrset.rdtype == wanted]
             if records:
                 ttls += [rrset.ttl for rrset in records]
@@ -148,10 +148,10 @@ class Resolver:
             while True:
                 remaining = deadline - time.monotonic()
                 try:
-                    message = _exchange_packets(question, sock, max(0.01, min(remaining, _TRY)))
+                    message = _exchange_packets(question, sock, max(0.01, min(remaining, _RETRY_SECONDS)))
                     break
                 except socket.timeout:
-                    if remaining <= _TRY:
+                    if remaining <= _RETRY_SECONDS:
                         raise dns.exception.Timeout from None
         if message.flags & dns.flags.TC:
             remaining = max(0.01, deadline - time.monotonic())
@@ -179,7 +179,7 @@ def _exchange_packets(question: dns.message.Message, sock: socket.socket, timeou
     """
     sock.settimeout(timeout)
     sock.send(question.to_wire())
-    message = dns.message.from_wire(sock.recv(_LARGEST_PACKET))
+    message = dns.message.from_wire(sock.recv(_MAX_PACKET_BYTES))
     if not question.is_response(message):
         raise dns.query.BadResponse
     return message
@@ -364,8 +364,10 @@ def check_nameservers(
 
     :raises Refused: all nameservers have failed.
     """
-    public = any(not _fault(resolver_of(address), (), True, timeout) for address in current[:3])
-    faults = {address: _fault(resolver_of(address), verify_names, public, timeout) for address in nameservers}
+    public = any(not _nameserver_problem(resolver_of(address), (), True, timeout) for address in current[:3])
+    faults = {
+        address: _nameserver_problem(resolver_of(address), verify_names, public, timeout) for address in nameservers
+    }
     failures = [f"The nameserver {address} {fault}." for address, fault in faults.items() if fault]
     if len(failures) == len(faults):
         raise Refused(
@@ -375,7 +377,7 @@ def check_nameservers(
     return failures
 
 
-def _fault(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
+def _nameserver_problem(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
     """Return why a nameserver is unusable, or an empty string if it is usable.
 
     The nameserver must answer, resolve ``names`` and, if ``public`` is true, resolve public names.

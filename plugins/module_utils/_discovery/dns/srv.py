@@ -64,10 +64,10 @@ def split_url(url: str) -> tuple[str, str, int]:
 
 def same_addresses(addresses: t.Iterable[str], others: t.Iterable[str]) -> bool:
     """Return whether two collections contain the same addresses, regardless of order and notation."""
-    return {_plain(address) for address in addresses} == {_plain(address) for address in others}
+    return {_normalize_address(address) for address in addresses} == {_normalize_address(address) for address in others}
 
 
-def _plain(address: str) -> str:
+def _normalize_address(address: str) -> str:
     """Normalize the notation of an IP address. Return any other string unchanged."""
     return str(ip_of(address) or address)
 
@@ -85,8 +85,8 @@ class Verdict:
     ) -> None:
         self._observed = observed
         self._hosts = {host.name.lower(): host for host in observed.hosts}
-        self.servers = self._of_kind("server")
-        self.clients = self._of_kind("client")
+        self.servers = self._records_of_kind("server")
+        self.clients = self._records_of_kind("client")
         self.peer_urls = sorted({resolved.url for resolved in self.servers if resolved.host.used})
         self.client_urls = sorted({resolved.url for resolved in self.clients})
         self.mixed = len({resolved.scheme for resolved in self.servers}) > 1
@@ -105,7 +105,7 @@ class Verdict:
         self.problems, self.notes = (list(dict.fromkeys(found)) for found in (self.problems, self.notes))
         self.ok = not self.problems
 
-    def _of_kind(self, kind: str) -> tuple[ResolvedRecord, ...]:
+    def _records_of_kind(self, kind: str) -> tuple[ResolvedRecord, ...]:
         """Return the ``server`` or ``client`` records, each with its scheme and its target's addresses."""
         schemes = {service: scheme for scheme, service in services(kind, self._observed.service_name).items()}
         return tuple(
@@ -193,7 +193,7 @@ class Verdict:
                 )
             else:
                 spare.remove(resolved)
-                self._wrong(peer, scheme, port, resolved)
+                self._record_mismatch(peer, scheme, port, resolved)
         for resolved in spare:
             self.surplus.append(resolved.url)
             self.problems.append(
@@ -212,7 +212,7 @@ class Verdict:
             of_host, key=lambda resolved: (resolved.record.port != port, resolved.scheme != scheme), default=None
         )
 
-    def _wrong(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
+    def _record_mismatch(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
         """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies."""
         name = self._name(resolved.record.service)
         if resolved.record.port != port:

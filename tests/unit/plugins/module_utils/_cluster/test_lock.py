@@ -9,7 +9,13 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import CALL, KEY, RENEW, TTL, Lock
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import (
+    CALL_TIMEOUT_SECONDS,
+    KEY,
+    RENEW,
+    TTL,
+    Lock,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated, Unreachable
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
 
@@ -109,7 +115,7 @@ def test_renew_retries_after_a_failure(scene: Scene) -> None:
 def test_lock_is_not_held_after_a_long_pause(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
-    scene.time += TTL - CALL
+    scene.time += TTL - CALL_TIMEOUT_SECONDS
     assert not lock.held
     assert lock.take(scene.clients()) == ""
     assert lock.held
@@ -219,12 +225,12 @@ def test_lease_counts_from_its_request(scene: Scene, monkeypatch: pytest.MonkeyP
 
     def slowly(self: Client, ttl: int, **options: t.Any) -> int:
         lease = grant(self, ttl, **options)
-        scene.time += CALL
+        scene.time += CALL_TIMEOUT_SECONDS
         return lease
 
     monkeypatch.setattr(Client, "lease_grant", slowly)
     lock = scene.lock("etcd1")
     begun = scene.time
     lock.take(scene.clients())
-    scene.time = begun + TTL - CALL
+    scene.time = begun + TTL - CALL_TIMEOUT_SECONDS
     assert not lock.held

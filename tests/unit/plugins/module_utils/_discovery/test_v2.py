@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3Registry
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import Registration, make, observe, remove
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import PublicRegistry, V2Registry
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
@@ -249,7 +249,7 @@ def test_remedies_of_the_v2_api() -> None:
         lambda: observe(V2Registry(["http://n1.example:2379"], http), TOKEN),
         lambda: observe(V2Registry(["http://n1.example:2379"], http), f"{ROOT}/{TOKEN}"),
         lambda: observe(V2Registry(["http://n1.example:2379"], Stored("http://n1.example:2379/v2/keys/")), TOKEN),
-        lambda: observe(V3Registry([FakeCluster().client("n1")]), TOKEN),
+        lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
     )
 
 

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Refused,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3Registry
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import (
     Registration,
     TokenChange,
@@ -39,15 +39,15 @@ def cluster() -> FakeCluster:
 
 
 @pytest.fixture
-def v3(cluster: FakeCluster) -> V3Registry:
-    return V3Registry([cluster.client(name) for name in cluster.members])
+def v3(cluster: FakeCluster) -> V3DiscoveryService:
+    return V3DiscoveryService([cluster.client(name) for name in cluster.members])
 
 
 def put(cluster: FakeCluster, key: str, value: str) -> None:
     cluster.client("n1").put(f"{ROOT}{key}".encode(), value.encode())
 
 
-def test_v3_from_nothing(cluster: FakeCluster, v3: V3Registry) -> None:
+def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     missing = observe(v3, TOKEN)
     assert (missing.exists, missing.problem, missing.url) == (False, "the token does not exist", "")
     made = make(v3, TOKEN, 3)
@@ -97,7 +97,7 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3Registry) -> None:
     ],
 )
 def test_what_is_wrong_with_a_token(
-    cluster: FakeCluster, v3: V3Registry, size: str | None, members: list[str], problem: str, full: bool
+    cluster: FakeCluster, v3: V3DiscoveryService, size: str | None, members: list[str], problem: str, full: bool
 ) -> None:
     if size is not None:
         put(cluster, "_config/size", size)
@@ -115,7 +115,7 @@ def test_what_is_wrong_with_a_token(
         assert observe(v3, TOKEN).usable
 
 
-def test_check_mode_makes_and_removes_nothing(cluster: FakeCluster, v3: V3Registry) -> None:
+def test_check_mode_makes_and_removes_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     assert make(v3, "", 3, check_mode=True) == TokenChange(True, None, None)
     made = make(v3, TOKEN, 3, check_mode=True)
     assert made.changed
@@ -129,7 +129,7 @@ def test_check_mode_makes_and_removes_nothing(cluster: FakeCluster, v3: V3Regist
     assert observe(v3, TOKEN).size == 3
 
 
-def test_fresh_tokens_differ(v3: V3Registry) -> None:
+def test_fresh_tokens_differ(v3: V3DiscoveryService) -> None:
     made = [make(v3, "", 3).after for _number in range(3)]
     assert len({one.token for one in made if one is not None}) == 3
     # of the shape that discovery services know
@@ -137,13 +137,13 @@ def test_fresh_tokens_differ(v3: V3Registry) -> None:
 
 
 @pytest.mark.parametrize("token", ["", ".", "..", "a/b", "-a", "_config", "a b", "a\n", "x" * 129, "ä", "http://a/b"])
-def test_tokens_that_cannot_be(v3: V3Registry, token: str) -> None:
+def test_tokens_that_cannot_be(v3: V3DiscoveryService, token: str) -> None:
     with pytest.raises(InvalidInput, match="is not a valid discovery token"):
         observe(v3, token)
 
 
 @pytest.mark.parametrize("size", [0, -1])
-def test_sizes_that_cannot_be(v3: V3Registry, size: int) -> None:
+def test_sizes_that_cannot_be(v3: V3DiscoveryService, size: int) -> None:
     with pytest.raises(InvalidInput, match="cannot have"):
         make(v3, TOKEN, size)
 
@@ -166,14 +166,14 @@ class Meddling(FakeTransport):
 def test_others_at_the_same_token(cluster: FakeCluster) -> None:
     """What they do is seen before anything is written over it."""
     resize = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 1)
-    made = make(V3Registry([Client(resize)]), TOKEN, 3)
-    assert (made.changed, observe(V3Registry([cluster.client("n1")]), TOKEN).size) == (True, 3)
+    made = make(V3DiscoveryService([Client(resize)]), TOKEN, 3)
+    assert (made.changed, observe(V3DiscoveryService([cluster.client("n1")]), TOKEN).size) == (True, 3)
     forever = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 99)
     tried(
         "module_utils/_discovery/registry.py",
         "Use another token.",
-        lambda: make(V3Registry([Client(forever)]), TOKEN, 4),
-        lambda: make(V3Registry([Client(forever)]), "another", 4),
+        lambda: make(V3DiscoveryService([Client(forever)]), TOKEN, 4),
+        lambda: make(V3DiscoveryService([Client(forever)]), "another", 4),
     )
 
     def use() -> None:
@@ -181,10 +181,10 @@ def test_others_at_the_same_token(cluster: FakeCluster) -> None:
         put(cluster, "members/a1", "n1=http://a:2380")
 
     with pytest.raises(Refused, match="is used by 1 of 1 members"):
-        make(V3Registry([Client(Meddling(cluster, use, 1))]), TOKEN, 4)
+        make(V3DiscoveryService([Client(Meddling(cluster, use, 1))]), TOKEN, 4)
 
 
-def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3Registry) -> None:
+def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
     cluster.members["n1"].up = False
     assert make(v3, TOKEN, 3).changed
     cluster.members["n2"].up = cluster.members["n3"].up = False
@@ -204,7 +204,7 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3Registry) -> None:
         "module_utils/_discovery/registry.py",
         "Start the discovery service, or correct endpoints.",
         lambda: observe(v3, TOKEN),
-        lambda: observe(V3Registry([FakeCluster().client("n1")]), TOKEN),
+        lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
         started,
     )
 
@@ -225,13 +225,13 @@ def test_what_a_user_needs(cluster: FakeCluster) -> None:
     tried(
         "module_utils/_discovery/registry.py",
         "Grant the user's role readwrite on the prefix /_etcd/registry/.",
-        lambda: observe(V3Registry([Client(Limited(b"/app/"))]), TOKEN),
-        lambda: observe(V3Registry([Client(Limited(b"/_etcd/registry/"))]), TOKEN),
+        lambda: observe(V3DiscoveryService([Client(Limited(b"/app/"))]), TOKEN),
+        lambda: observe(V3DiscoveryService([Client(Limited(b"/_etcd/registry/"))]), TOKEN),
     )
 
 
 def test_a_new_token_whose_answer_was_lost(
-    v3: V3Registry, cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch
+    v3: V3DiscoveryService, cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The second endpoint finds it there already."""
     write_if, lost = Client.write_if, [True]

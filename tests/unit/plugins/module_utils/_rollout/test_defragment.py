@@ -27,7 +27,7 @@ MIB = 1 << 20
 
 @pytest.fixture(autouse=True)
 def quick(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_defragment, "PAUSE", 0.001)
+    monkeypatch.setattr(_defragment, "PAUSE_SECONDS", 0.001)
 
 
 @pytest.fixture

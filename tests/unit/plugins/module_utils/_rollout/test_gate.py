@@ -137,7 +137,7 @@ def test_unhealthy_member_passes_the_gate_after_an_election(formed: Host) -> Non
     running(formed).environment["ETCD_BEHAVE"] = "sick"
     begun = formed.clock.now
     update(formed, request_for(formed))
-    assert gate.UNHEALTHY_AFTER <= formed.clock.now - begun < gate.UNHEALTHY_AFTER + 1
+    assert gate.UNHEALTHY_AFTER_SECONDS <= formed.clock.now - begun < gate.UNHEALTHY_AFTER_SECONDS + 1
 
 
 def test_a_slow_election_is_no_outage(formed: Host) -> None:
@@ -185,7 +185,7 @@ def test_allow_downtime(formed: Host) -> None:
     result = update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True))
     assert result.downtime
     assert any("writes stop" in note for note in result.notes)
-    assert formed.clock.now - begun >= gate.GRACE, "the other members get a chance to recover"
+    assert formed.clock.now - begun >= gate.GRACE_SECONDS, "the other members get a chance to recover"
 
 
 def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -307,7 +307,7 @@ def test_downtime_grace_is_shorter_than_the_gate_timeout(formed: Host) -> None:
     formed.healthy_peers = {B}
     begun = formed.clock.now
     update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True, gate_timeout=60.0))
-    assert formed.clock.now - begun < gate.GRACE + 2
+    assert formed.clock.now - begun < gate.GRACE_SECONDS + 2
 
 
 def test_leadership_is_never_transferred_to_an_unhealthy_member(formed: Host) -> None:

@@ -17,7 +17,11 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import distinct, places, reconnect
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import (
+    address_redirects,
+    interim_peer_urls,
+    reconnect,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Clock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -25,8 +29,8 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 def test_the_relay_leads_to_the_members_that_have_moved() -> None:
     listed = {"a": ("http://192.0.2.1:2380",), "b": ("http://192.0.2.2:2380",), "c": ("http://192.0.2.3:2380",)}
     moved = {"a": ("http://192.0.2.9:2380",), "b": ("http://192.0.2.2:2390",)}
-    assert places(listed, moved) == {"192.0.2.1:2380": "192.0.2.9:2380", "192.0.2.2:2380": "192.0.2.2:2390"}
-    assert distinct(listed, moved) == moved
+    assert address_redirects(listed, moved) == {"192.0.2.1:2380": "192.0.2.9:2380", "192.0.2.2:2380": "192.0.2.2:2390"}
+    assert interim_peer_urls(listed, moved) == moved
 
 
 @pytest.mark.parametrize(
@@ -39,7 +43,7 @@ def test_the_relay_leads_to_the_members_that_have_moved() -> None:
 )
 def test_exchanged_addresses_are_listed_with_another_text_at_first(first: str, second: str, respelled: str) -> None:
     """etcd accepts no URL twice, and the relay cannot tell them apart."""
-    urls = distinct({"a": (first,), "b": (second,)}, {"a": (second,), "b": (first,)})
+    urls = interim_peer_urls({"a": (first,), "b": (second,)}, {"a": (second,), "b": (first,)})
     assert urls["a"] == (respelled,)
     assert urls["b"] != (first,)
 

@@ -13,7 +13,7 @@ import urllib.request
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import Relay, place_of
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import Relay, host_and_port
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
@@ -58,7 +58,7 @@ def test_requests_for_a_former_address_reach_the_present_one(member: str, relay:
 
 def test_tunnels_for_tls_reach_the_present_address(member: str, relay: Relay) -> None:
     relay.lead({"etcd2.example:2380": member})
-    connection = http.client.HTTPConnection(place_of(relay.url), timeout=5)
+    connection = http.client.HTTPConnection(host_and_port(relay.url), timeout=5)
     connection.set_tunnel("etcd2.example:2380")
     with contextlib.closing(connection):
         for _request in range(2):
@@ -86,7 +86,7 @@ def test_a_former_port_on_loopback_is_served(member: str, relay: Relay) -> None:
 def test_only_the_addresses_of_members_are_reached(member: str, *, is_tunnel: bool, is_peer: bool) -> None:
     with contextlib.closing(Relay([member]) if is_peer else Relay()) as relay:
         relay.lead({})
-        connection = http.client.HTTPConnection(place_of(relay.url), timeout=5)
+        connection = http.client.HTTPConnection(host_and_port(relay.url), timeout=5)
         if is_tunnel:
             connection.set_tunnel(member)
         with contextlib.closing(connection), contextlib.nullcontext() if is_peer else pytest.raises(ConnectionError):

@@ -41,7 +41,9 @@ def test_noop_is_committed_while_a_new_member_waits(host: Host) -> None:
     host.on_lease = on_lease
     begun = host.clock.now
     update(host, first_start(host))
-    assert [moment - begun for moment in leases] == pytest.approx([wait.NOOP_INTERVAL, 2 * wait.NOOP_INTERVAL], abs=0.6)
+    assert [moment - begun for moment in leases] == pytest.approx(
+        [wait.NOOP_INTERVAL_SECONDS, 2 * wait.NOOP_INTERVAL_SECONDS], abs=0.6
+    )
 
 
 @pytest.mark.parametrize("what", ["listed", "published"])

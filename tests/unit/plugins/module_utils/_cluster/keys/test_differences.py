@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore 
     batches,
     differences,
     distinct,
-    write_for,
+    restoring_write,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision
@@ -55,7 +55,7 @@ def test_differences_and_their_writes() -> None:
         Difference(b"/changed", snapshot[1], present[0]),
         Difference(b"/later", None, present[1]),
     ]
-    assert [write_for(difference, value_of) for difference in different] == [
+    assert [restoring_write(difference, value_of) for difference in different] == [
         Write(b"/a", b"old", 0, 0),
         Write(b"/changed", b"new", 7, 9),
         Write(b"/later", None, 8, 0),

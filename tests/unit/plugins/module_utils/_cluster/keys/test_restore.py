@@ -107,7 +107,7 @@ def test_what_others_change_meanwhile_is_left(
 def test_an_interrupted_restore_is_run_again(
     cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_restore, "_MOST_WRITES", 3)
+    monkeypatch.setattr(_restore, "_MAX_TRANSACTION_WRITES", 3)
     write_if, batches = Client.write_if, [1, 2]
 
     def interrupted(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:

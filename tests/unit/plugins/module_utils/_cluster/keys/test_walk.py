@@ -37,17 +37,17 @@ class Server:
 @given(st.sets(st.binary(min_size=1, max_size=4)), st.binary(max_size=2))
 def test_every_key_is_read_once(keys: set[bytes], prefix: bytes) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(_restore, "_FIRST", 1)
-        patch.setattr(_restore, "_MOST", 3)
-        patch.setattr(_restore, "_COUNTED", 4)
+        patch.setattr(_restore, "_FIRST_PAGE_KEYS", 1)
+        patch.setattr(_restore, "_MAX_PAGE_KEYS", 3)
+        patch.setattr(_restore, "_MAX_COUNTED_KEYS", 4)
         read = [entry.key for entry in walk(Server(keys).read, KeyRange.of_prefix(prefix))]
     assert read == sorted(key for key in keys if key.startswith(prefix))
 
 
 def test_the_server_counts_few_keys_more_than_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Twice as many keys cost twice as much."""
-    monkeypatch.setattr(_restore, "_MOST", 10)
-    monkeypatch.setattr(_restore, "_COUNTED", 100)
+    monkeypatch.setattr(_restore, "_MAX_PAGE_KEYS", 10)
+    monkeypatch.setattr(_restore, "_MAX_COUNTED_KEYS", 100)
     counted = []
     for length in (5_000, 10_000):
         server = Server(b"/registry/pods/%06d" % number for number in range(length))
@@ -58,7 +58,7 @@ def test_the_server_counts_few_keys_more_than_once(monkeypatch: pytest.MonkeyPat
 
 def test_a_compaction_meanwhile(monkeypatch: pytest.MonkeyPatch) -> None:
     """The rest is read as it is then."""
-    monkeypatch.setattr(_restore, "_FIRST", 1)
+    monkeypatch.setattr(_restore, "_FIRST_PAGE_KEYS", 1)
     cluster = FakeCluster()
     client = cluster.client("n1")
     for number in range(3):

@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import (
-    LARGEST,
+    MAX_VARIABLE_BYTES,
     parse,
     parse_raw,
     render_quoted,
@@ -134,8 +134,8 @@ def test_parse_as_systemd_does(text: str, expected: dict[str, str]) -> None:
         ("ETCD-A", "a", "is not a valid name"),
         ("", "a", "is not a valid name"),
         ("1A", "a", "is not a valid name"),
-        ("ETCD_A", "a" * (LARGEST - len("ETCD_A=")), "longer than the kernel allows"),
-        ("ETCD_A", "é" * (LARGEST // 2), "longer than the kernel allows"),
+        ("ETCD_A", "a" * (MAX_VARIABLE_BYTES - len("ETCD_A=")), "longer than the kernel allows"),
+        ("ETCD_A", "é" * (MAX_VARIABLE_BYTES // 2), "longer than the kernel allows"),
     ],
 )
 @pytest.mark.parametrize("render", [render_quoted, render_raw])
@@ -163,13 +163,13 @@ def test_names_and_values_that_are_corrected() -> None:
     tried(
         "module_utils/_core/settings/envfile.py",
         "Shorten it.",
-        lambda: render_raw({"ETCD_A": "a" * LARGEST}),
+        lambda: render_raw({"ETCD_A": "a" * MAX_VARIABLE_BYTES}),
         lambda: render_raw({"ETCD_A": "a"}),
     )
 
 
 def test_longest_value_is_accepted_by_the_kernel() -> None:
-    longest = "a" * (LARGEST - len("ETCD_A=") - 1)
+    longest = "a" * (MAX_VARIABLE_BYTES - len("ETCD_A=") - 1)
     assert render_raw({"ETCD_A": longest}) == f"ETCD_A={longest}\n"
     subprocess.run(["true"], env={"ETCD_A": longest}, check=True)
     with pytest.raises(OSError, match="too long"):

@@ -306,7 +306,7 @@ def test_a_run_killed_anywhere_is_finished_by_the_next(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, killed: str
 ) -> None:
     monkeypatch.setattr(os, "fsync", bool)
-    monkeypatch.setattr(dnsmasq, "_STARTS_WITHIN", 0.3)
+    monkeypatch.setattr(dnsmasq, "_START_TIMEOUT_SECONDS", 0.3)
     previous = "txt-record=example.com,previous\n"
     for allowed in range(100):
         host = Host(tmp_path / str(allowed))
@@ -494,7 +494,7 @@ def test_addresses_that_a_new_one_needs(address: str, listen: t.Sequence[str], i
 @pytest.fixture
 def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
     """A port that answers as little as one behind a firewall: its queue is full."""
-    monkeypatch.setattr(dnsmasq, "_CONNECT_LIMIT", 0.2)
+    monkeypatch.setattr(dnsmasq, "_CONNECT_TIMEOUT_SECONDS", 0.2)
     with contextlib.ExitStack() as stack:
         server = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=0))
         for __ in range(4):

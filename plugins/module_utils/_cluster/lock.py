@@ -5,8 +5,10 @@
 """Implement the cluster lock, which is a key with a lease in the cluster itself.
 
 Without the lock, two concurrent runs could each find that the cluster keeps its quorum without one member, and stop two
-members. The lock of a killed run expires after ``TTL`` seconds. Its lease may last longer, because etcd raises the TTL
-of a lease to one and a half election timeouts, which can be 75 s.
+members.
+
+The lock of a killed run expires after ``TTL``. Its lease may last longer, because etcd raises the lifetime of a
+lease to one and a half election timeouts, which can be 75 s.
 """
 
 from __future__ import annotations
@@ -72,7 +74,7 @@ class Lock:
                 self._claim()
 
     def release(self) -> None:
-        """Release the lock by revoking its leases. If that fails, the lock expires after ``TTL`` seconds."""
+        """Release the lock by revoking its leases. If that fails, the lock expires after ``TTL``."""
         for lease in self._leases:
             self._revoke(lease)
         self._leases, self._revision = [], 0
@@ -103,7 +105,7 @@ class Lock:
         return "an unknown run"
 
     def _has_expired(self, revision: int) -> bool:
-        """Return whether another run's lock has stayed at ``revision`` for ``TTL`` seconds since this run first saw it.
+        """Return whether another run's lock has stayed at ``revision`` for ``TTL`` since this run first saw it.
 
         After that time without a renewal, the other run no longer relies on the lock.
         """

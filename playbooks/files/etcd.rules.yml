@@ -124,7 +124,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} in the etcd cluster {{ $labels.cluster }}: the disk is slow."
           description: >-
-            Give etcd a faster disk, or one of its own. 99 % of its writes take up to {{ $value | humanizeDuration }}.
+            Give etcd a faster disk, or a dedicated disk. 99 % of its writes take up to {{ $value | humanizeDuration }}.
       - alert: etcdSlowNetwork
         expr: |
           histogram_quantile(
@@ -156,7 +156,7 @@ groups:
         annotations:
           summary: "The etcd cluster {{ $labels.cluster }}: the leader often changes."
           description: >-
-            Look for a slow disk or network, and for busy processors on its machine. A change counts for an hour.
+            Look for a slow disk or network, and for busy CPUs on the leader. Changes are counted for an hour.
       - alert: etcdMemberLags
         # A member that has applied nothing since its start has 0. Learners are new, or their data center stands by.
         expr: |
@@ -173,7 +173,7 @@ groups:
           summary: >-
             {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }}: the member lags behind the leader.
           description: >-
-            Give it the same disk, network and processors as the others. In a data center that stands by, check the
+            Give it the same disk, network and CPUs as the other members. In a data center that stands by, check the
             link.
       - alert: etcdHistoryKept
         expr: |
@@ -205,8 +205,9 @@ groups:
           finding: open-files-high
         annotations:
           summary: >-
-            {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }}: the limit of open files is close.
-          description: Let the clients with the most connections close some, or raise the limit of the service.
+            {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }}:
+            the server is close to its limit of open files.
+          description: Reduce the connections of the clients that have the most, or raise the limit of the service.
       - alert: etcdBackupOverdue
         expr: |
           time() - max by (cluster, cluster_id) (etcd_backup_last_success_timestamp_seconds)

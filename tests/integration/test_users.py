@@ -133,7 +133,7 @@ def test_users_and_roles(clusters: Clusters, call: Call, version: str, transport
     assert "there is no role nowhere" in refused["msg"]
     assert not changed(user, name="new", state="absent", **login), "a user without its roles"
     refused = call(user, endpoint, name="web", no_password=True, roles=["app"], append=True, **login)
-    assert "Name all its roles" in refused["remedy"]
+    assert "List all its roles" in refused["remedy"]
     assert changed(user, name="web", no_password=True, roles=["web"], **login)
     assert changed(user, name="web", password="web-secret", roles=["web"], **login)
     assert changed(user, name="web", state="absent", **login)

@@ -257,5 +257,5 @@ def test_their_certificates_are_replaced(cluster: Cluster, writer: Writer) -> No
     cluster.site(etcd_tls_new_authority=True)
     assert not cluster.site().changes
     refused = cluster.play("quorum.etcd.unadopt", fails=True)
-    assert "With the certificates of its former unit, etcd could not connect to" in refused.messages
+    assert "With the certificates of its previous unit, etcd could not connect to" in refused.messages
     assert not refused.changes

@@ -212,7 +212,7 @@ def test_a_disk_that_does_not_come_back(cluster: Cluster, writer: Writer, tmp_pa
     )
     before, renamed = boots(cluster), tasks(tmp_path, "mv /srv/disk /srv/renamed")
     run = cluster.play(REBOOT, fails=True, etcd_reboot=[first, second], etcd_reboot_tasks=renamed)
-    missing = f"{first} does not run: its data in /var/lib/etcd is missing since the reboot"
+    missing = f"{first} is not running: its data in /var/lib/etcd is missing since the reboot"
     assert missing in run.messages
     assert (set(run.failed_on), rebooted(cluster, before)) == ({first}, [first])
     status, text = away(machine, "--back")

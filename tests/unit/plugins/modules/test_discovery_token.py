@@ -168,7 +168,7 @@ def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> Non
     )
     tried(
         "module_utils/_core/address.py",
-        "Use http://HOST:PORT for a registry, http://HOST:PORT/PATH/TOKEN for a token.",
+        "Use http://HOST:PORT for a discovery service, or http://HOST:PORT/PATH/TOKEN for a token.",
         lambda: call(size=3, protocol="public", endpoints="service.example"),
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),
         lambda: call(size=3, protocol="public", token=f"http://service.example/{2:032}", endpoints="http://a"),

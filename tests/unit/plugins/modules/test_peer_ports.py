@@ -48,7 +48,7 @@ def test_a_slow_disk_is_a_warning(
         peer_ports.main()
     answer: dict[str, t.Any] = json.loads(capfd.readouterr().out)
     assert (answer["changed"], answer["disk"]) == (False, None if times is None else times._asdict())
-    expected = f"etcd\\x1b1: the disk is slow: {warning}. Give etcd a faster disk, or one of its own. [disk-slow]"
+    expected = f"etcd\\x1b1: the disk is slow: {warning}. Give etcd a faster disk, or a dedicated disk. [disk-slow]"
     assert warnings == [expected] * bool(warning)
 
 

@@ -88,20 +88,20 @@ def test_roles_of_a_user(call: Call, cluster: ClusterWithUsers) -> None:
     )
     tried(
         "module_utils/_cluster/users/changes.py",
-        "Name all its roles, without append: app, web.",
+        "List all its roles, without append: app, web.",
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app"], append=True),
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app", "web"]),
     )
     assert (cluster.accounts["web"].password, cluster.accounts["web"].roles) == (None, ["app", "web"])
     tried(
         "module_utils/_cluster/users/accounts.py",
-        "Leave its role and its way to log in as they are.",
+        "Keep its role and its login method unchanged.",
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app", "root"]),
     )
     tried(
         "module_utils/_cluster/users/accounts.py",
-        "Leave its role and its way to log in as they are, or log in as another user.",
+        "Keep its role and its login method unchanged, or log in as another user.",
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app", "root"]),
         lambda: call(user, name="admin", **ROOT, roles=["app"]),

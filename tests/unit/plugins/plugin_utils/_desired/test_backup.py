@@ -70,7 +70,7 @@ def test_clusters_do_not_begin_at_the_same_time(every: str) -> None:
 
 @pytest.mark.parametrize("text", ["", "0m", "1", "h", "1.5h", "1h30m", "-1h", "1s"])
 def test_invalid_lengths_of_time(text: str) -> None:
-    with pytest.raises(ValueError, match="is not a length of time"):
+    with pytest.raises(ValueError, match="is not a duration"):
         seconds_of(text)
 
 

@@ -49,7 +49,7 @@ def test_open_files() -> None:
 
     tried(
         "module_utils/_core/finding.py",
-        "Let the clients with the most connections close some, or raise the limit of the service.",
+        "Reduce the connections of the clients that have the most, or raise the limit of the service.",
         lambda: with_files(900, 1000),
         lambda: with_files(300, 1000),
         lambda: with_files(900, 65536),
@@ -66,7 +66,7 @@ def test_a_busy_machine() -> None:
     )
     tried(
         "module_utils/_core/finding.py",
-        "Give it more processors, or move other programs to other machines.",
+        "Give it more CPUs, or move other programs to other machines.",
         lambda: check(server(waited=0.6)),
         lambda: check(server(waited=0.1)),
         lambda: check(server(waited=0.0)),
@@ -101,13 +101,13 @@ def test_a_package_with_the_names_of_the_server(tmp_path: Path) -> None:
 
     tried(
         "module_utils/_core/finding.py",
-        "Run quorum.etcd.site, which prevents that. If the package is still named, read the guide on adoption.",
+        "Run quorum.etcd.site, which prevents that. If the package is still reported, read the guide on adoption.",
         observe,
         run_site,
     )
     tried(
         "module_utils/_core/finding.py",
-        "Run quorum.etcd.site, which prevents that. If the package is still named, read the guide on adoption.",
+        "Run quorum.etcd.site, which prevents that. If the package is still reported, read the guide on adoption.",
         lambda: run_site("/usr/bin"),
         read_the_guide,
     )
@@ -120,7 +120,7 @@ def test_a_slow_disk() -> None:
 
     tried(
         "module_utils/_core/finding.py",
-        "Give etcd a faster disk, or one of its own.",
+        "Give etcd a faster disk, or a dedicated disk.",
         lambda: restarted(fast=0, slow=2000),
         lambda: restarted(fast=2000, slow=0),
         lambda: restarted(fast=1990, slow=10),
@@ -144,7 +144,7 @@ def test_a_slow_network() -> None:
 def test_elections() -> None:
     tried(
         "module_utils/_core/finding.py",
-        "Look for a slow disk or network, and for busy processors on its machine. A change counts for an hour.",
+        "Look for a slow disk or network, and for busy CPUs on the leader. Changes are counted for an hour.",
         lambda: check(server(leader_changes=4)),
         lambda: check(server(leader_changes=0)),
     )
@@ -157,7 +157,7 @@ def test_a_member_that_lags() -> None:
 
     tried(
         "module_utils/_core/finding.py",
-        "Give it the same disk, network and processors as the others.",
+        "Give it the same disk, network and CPUs as the other members.",
         lambda: with_applied(4000),
         lambda: with_applied(5000),
     )

@@ -602,7 +602,7 @@ class Files:
         """Write a file unless it already has this content and mode and is trusted. Return whether it was written."""
         path = self.path(name)
         with changing(path, "written", DataError):
-            if _read(path) == text and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
+            if _has_content(path, text) and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
                 return False
             if not self.dry:
                 make_public_directory(self.config_dir)
@@ -645,6 +645,14 @@ def _read(path: str) -> str | None:
             return file.read()
     except FileNotFoundError:
         return None
+
+
+def _has_content(path: str, text: str) -> bool:
+    """Return whether a file exists with exactly this content. A binary file has different content."""
+    try:
+        return _read(path) == text
+    except UnicodeDecodeError:
+        return False
 
 
 def _read_supervisor(path: str) -> Keeper | None:

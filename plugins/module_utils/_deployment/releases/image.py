@@ -57,8 +57,12 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     else:
         return False
     try:
-        fetcher.find(url, headers={**headers, "Authorization": f"Bearer {_anonymous_token(challenge, fetcher)}"})
-    except (ReleaseError, ValueError, KeyError) as error:
+        token = _anonymous_token(challenge, fetcher)
+    except (ReleaseError, ValueError, KeyError):
+        return False
+    try:
+        fetcher.find(url, headers={**headers, "Authorization": f"Bearer {token}"})
+    except (ReleaseError, ValueError) as error:
         return isinstance(error, ReleaseError) and bool(error.details.get("missing"))
     return False
 

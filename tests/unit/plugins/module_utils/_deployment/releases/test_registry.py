@@ -25,11 +25,13 @@ class Registry(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         address = f"http://{self.headers['Host']}"
-        if self.path == "/token?service=registry&scope=repository%3Aetcd%3Apull":
+        if self.kind == "without tokens" and self.path.startswith("/token"):
+            self._answer(404)
+        elif self.path == "/token?service=registry&scope=repository%3Aetcd%3Apull":
             self._answer(200, body=json.dumps({"token": "anonymous"}).encode())
         elif self.kind == "users":
             self._answer(401, challenge='Basic realm="registry"')
-        elif self.kind == "public" and self.headers["Authorization"] != "Bearer anonymous":
+        elif self.kind != "open" and self.headers["Authorization"] != "Bearer anonymous":
             where = f'realm="{address}/token",service="registry",scope="repository:etcd:pull"'
             self._answer(401, challenge=f"Bearer {where}")
         elif "manifest.v2+json" not in self.headers["Accept"]:
@@ -49,7 +51,7 @@ class Registry(BaseHTTPRequestHandler):
         """Nothing is logged."""
 
 
-@pytest.fixture(params=["open", "public", "users"])
+@pytest.fixture(params=["open", "public", "users", "without tokens"])
 def registry(request: pytest.FixtureRequest) -> t.Iterator[tuple[str, str]]:
     handler = type("Handler", (Registry,), {"kind": request.param})
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
@@ -70,7 +72,7 @@ def test_lacks(registry: tuple[str, str]) -> None:
         (f"{host}/etcd:v3.6.16@sha256:{'0' * 64}", False),
     ):
         assert registry_lacks_image(ImageName.parse(image), UrlFetcher(60), insecure=True) is (
-            not there and kind != "users"
+            not there and kind in ("open", "public")
         ), image
 
 

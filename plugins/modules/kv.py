@@ -97,7 +97,7 @@ EXAMPLES = r"""
   quorum.etcd.kv:
     endpoints: http://192.0.2.11:2379
     key: /app/logo
-    value: "{{ lookup('ansible.builtin.file', 'logo.png') | b64encode }}"
+    value: "{{ logo.content }}"  # registered from ansible.builtin.slurp, which returns Base64
     base64: true
 
 - name: Delete all keys of an application

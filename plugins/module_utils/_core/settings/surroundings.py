@@ -56,7 +56,7 @@ _PATH_OR_NAME = re.compile(r"[\w/][\w/.-]*\Z")  # neither an option nor a variab
 _SHELL = re.compile(r"(?:a|ba|da)?sh\Z")
 _SEPARATOR = re.compile(r"&&|\$\(|[;|`]")
 # Variables that Go's runtime and standard library read.
-_VARIABLES = re.compile(r"GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT_(?:DIR|FILE)|TZ\Z")
+_VARIABLES = re.compile(r"(?:GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT_(?:DIR|FILE)|TZ)\Z")
 
 
 def directives(unit: str) -> dict[str, list[str]]:

@@ -20,26 +20,26 @@ TEXTS = ROOT / "plugins" / "plugin_utils" / "_planner" / "refusals.yml"
 INTRODUCTION = """\
 # Refusals
 
-If a plan would lose data, quorum or a member, the run refuses it and changes nothing. It reports all reasons at
-once, each with its code and what to do:
+A refusal is a failed preflight check. If a plan would lose data, the quorum or a member, the run refuses the plan and
+does not change the cluster. The run reports all reasons at once, each with a code and a remedy:
 
 ```text
 cluster etcd: nothing was changed:
   * etcd3 (etcd3) has lost its data: /var/lib/etcd is empty. […] [member-data-lost]
-    → If its data is on another disk or a missing mount, restore that and run again. […]
+    → If its data is on another disk or an unmounted file system, make the data available and run again. […]
 ```
 
-The codes are stable. For programs, the result of the failed task contains the list `refusals`, with `code`, `subject`,
-`reason` and `remedy`.
+This page explains each code. The codes do not change between releases. For use in scripts, the result of the failed
+task contains the list `refusals`, whose entries have the keys `code`, `subject`, `reason` and `remedy`.
 
-All playbooks need Ansible's strategy `linear`. With `free` or `host_pinned`, a run is refused, or Ansible itself says
-that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg` or the play, or set
+All playbooks need Ansible's `linear` strategy. With `free` or `host_pinned`, the run is refused, or Ansible itself
+reports that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg` or the play, or set
 `ANSIBLE_STRATEGY=linear`.
 """
 
 
 def page() -> str:
-    """The text of the page."""
+    """Return the content of the page."""
     parts = [INTRODUCTION]
     for title, section in yaml.safe_load(TEXTS.read_text()).items():
         parts.append(f"## {title}\n")

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a run knows of its clusters: their hosts, and the variables of these for each version that a cluster runs.
+"""Collect what a run knows about each cluster: its hosts, and their variables for each version of an upgrade.
 
-Runs on the controller.
+This module runs on the controller.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from .._planner.refusals import refusal_headline
 from .._planner.upgrade_steps import versions_on_the_way
 from .split_by_host import Cluster
 
-# The variables of a host, by the fields of its spec, for a version and a default address.
+# Takes a host, an etcd version and a default address, and returns the host's variables by the field names of its spec.
 Evaluate = t.Callable[[str, str, str], t.Mapping[str, t.Any]]
 
 
@@ -43,10 +43,12 @@ def gather(
     operation: str = CONVERGE,
     rounds: int = 0,
 ) -> Cluster:
-    """What a run knows of one cluster. ``hosts`` are those of all clusters, and ``errors`` concern this one and others.
+    """Return the ``Cluster`` with this name: its observed and absent hosts, their specs, and the errors in the specs.
 
-    :param rounds: how many plans this run has made for it before.
-    :raises Refused: one of its hosts has failed.
+    :param hosts: the hosts of all clusters.
+    :param errors: conflicts between this cluster and other clusters.
+    :param rounds: how many plans this run has made for the cluster before.
+    :raises Refused: a host of the cluster has failed in an earlier task.
     """
     members = [host for host in hosts if host.known.cluster == name]
     absent = [host for host in members if host.absent]
@@ -75,12 +77,13 @@ def gather(
 def describe(
     members: t.Sequence[PlayHost], observed: t.Mapping[str, ObservedHost], evaluate: Evaluate, *, in_steps: bool
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
-    """The specs of a cluster's observed hosts for each version that it is going to run, and the errors in them.
+    """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
 
-    The last ones are as desired. Without ``in_steps`` there are no others.
+    The last list of specs is the desired state. Without ``in_steps``, it is the only list.
 
-    Variables are evaluated again for another version than before. That of a host without ``etcd_version`` depends on
-    its cluster, and so does the address of one without a member and without ``etcd_address``.
+    A host's variables are evaluated again if its version or its default address differs from the first evaluation. The
+    version of a host without ``etcd_version`` depends on its cluster, and so does the address of a new host without
+    ``etcd_address``.
     """
     errors: dict[ValidationError, None] = {}
 
@@ -115,10 +118,10 @@ def describe(
 
 
 def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
-    """The versions that a cluster runs on the way to the desired one, if an upgrade takes several steps.
+    """Return the intermediate versions of an upgrade in several steps, or an empty tuple if one step is enough.
 
-    Only releases that the collection installs can be there beforehand. A cluster without a quorum, or one that is to be
-    adopted, has its present version in the first step.
+    Intermediate versions are only possible if the collection installs the releases. If the cluster has no quorum or
+    must be adopted first, its current version is the first step.
     """
     present = list(filter(None, (Version.parse_or_none(host.version) for host, _spec in members)))
     desired = list(filter(None, (Version.parse_or_none(spec.version) for _host, spec in members)))
@@ -133,14 +136,17 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
 
 
 def version_at(step: str, desired: str, present: str) -> str:
-    """The version of a host at a step of its cluster: no step takes it back, or beyond what is desired."""
+    """Return a host's version at an upgrade step: ``step``, but at most ``desired`` and at least ``present``."""
     versions = [Version.parse_or_none(text) for text in (step, desired, present)]
     ahead = min(filter(None, versions[:2]))
     return str(max(ahead, versions[2] or ahead))
 
 
 def in_one_place(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
-    """The specs with the same directories on the controller, though the hosts may be in several inventories."""
+    """Return the specs with one common TLS directory and one common backup directory on the controller.
+
+    The default directories differ if the cluster's hosts are in several inventories.
+    """
     places = {name: shared([getattr(spec, name) for spec in specs]) for name in ("tls_dir", "backup_fetch_dir")}
     changes: dict[str, t.Any] = {name: path for name, path in places.items() if path}
     return tuple(dataclasses.replace(spec, **changes) for spec in specs)
@@ -152,7 +158,7 @@ def read_spec(host: PlayHost) -> MemberSpec | None:
 
 
 def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
-    """What different clusters share by mistake, such as a port, by the names of these clusters."""
+    """Return the conflicts between clusters, such as a shared port, by the name of each affected cluster."""
     errors: dict[str, list[ValidationError]] = {}
     for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), divided(hosts)):
         for cluster, problems in found.items():
@@ -161,11 +167,11 @@ def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationErro
 
 
 def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...]]:
-    """Find clusters whose hosts have different values of ``etcd_cluster_name``. A plan for one of these names could
-    stop a majority of the members. Returns the errors by each of these names.
+    """Return an error, by cluster name, if the hosts of one running cluster differ in ``etcd_cluster_name``.
 
-    Clusters are compared by the IDs of all members. Clusters of one that were created at localhost may all have the
-    same IDs.
+    A plan for one of these names could stop a majority of the members. Clusters are compared by the IDs of all their
+    members. Single-member clusters are ignored, because they may all have the same IDs if they were created at
+    localhost.
     """
     clusters_by_members: dict[frozenset[str], dict[str, list[str]]] = {}
     for host in hosts:
@@ -183,7 +189,7 @@ def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...
 
 
 def refuse(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
-    """:raises InvalidInput: if there are any errors; with all of them."""
+    """Raise ``InvalidInput`` with all these errors in a cluster's variables. Do nothing if there are no errors."""
     if errors:
         count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"
         listed = "\n".join(f"  * {error}" for error in errors)
@@ -196,7 +202,7 @@ def refuse(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
 
 
 def is_complete(cluster: Cluster) -> bool:
-    """Whether every member that etcd lists was observed."""
+    """Return whether no host of the cluster is absent, and every member that etcd lists was observed."""
     observed_members = {observed.data.member_id for observed in cluster.observed.values()}
     listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
     return not cluster.absent and listed <= observed_members

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A host's step → the calls of modules that carry it out, in order.
+"""Translate a host's step into the sequence of module calls that carries it out.
 
-Pure: each call is yielded, and its result is sent back. The role, the simulation and the integration tests run the same
-code.
+This module does no I/O: it yields each call, and the caller sends the result back. The role, the simulation and the
+integration tests therefore run the same code.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from .._planner.plan import (
 from .._planner.planner import step_text
 
 Result = t.Mapping[str, t.Any]
-# The module for each step of an operation, with its state.
+# The module and its state for each action of an operation.
 _OPERATIONS = {
     BACKUP: ("snapshot", ""),
     DEFRAGMENT: ("defragment", ""),
@@ -47,7 +47,7 @@ _OPERATIONS = {
     "verify": ("restore", "verified"),
     "stop": ("server", "stopped"),
 }
-# Public keys by name to certificates by the name of their file.
+# Takes public keys by name, and returns signed certificates by file name.
 Sign = t.Callable[[t.Mapping[str, str]], t.Dict[str, str]]
 
 
@@ -55,8 +55,9 @@ Sign = t.Callable[[t.Mapping[str, str]], t.Dict[str, str]]
 class Call:
     """A module of this collection to run on the host, with its options.
 
-    ``upload`` are options that name files on the controller. ``fetch`` are options for which the module gets a
-    directory on the host, with the directory on the controller for the files that it leaves there.
+    :ivar upload: files on the controller to copy to the host, by the option that receives the path on the host.
+    :ivar fetch: directories on the controller, by option. The option receives a directory on the host, and the files
+        that the module leaves there are copied to the controller.
     """
 
     module: str
@@ -65,21 +66,24 @@ class Call:
     fetch: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
-# What the module reconnect takes of a member's and its server's options.
+# The options of the modules ``member`` and ``server`` that the module ``reconnect`` also accepts.
 _RECONNECT_OPTIONS = {
     *("ca_path", "client_cert", "client_key", "cluster_id", "service", "deployment", "config_dir", "data_dir"),
     *("release_dir", "procfile_dir", "procfile_runner", "owner", "group", "start_timeout"),
 }
 _CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
 _SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
-_STRANGERS = 20.0  # seconds to wait for members that may be gone for good
-_REPORT = 30.0  # seconds after which a run shows how far a server is that has much data to copy or to read
+_STRANGERS = 20.0  # how long a join waits for members outside the inventory, which may be permanently down
+_REPORT = 30.0  # how often a run reports the progress of a server that copies or reads much data
 Calls = t.Generator[Call, Result, None]
 
 
 @dataclasses.dataclass(frozen=True)
 class Timing:
-    """``simultaneous``: other servers of the cluster start at the same time. For the rest see the module ``server``."""
+    """The options of the module ``server`` that control how it waits for a start.
+
+    :ivar simultaneous: whether other servers of the cluster start at the same time.
+    """
 
     simultaneous: bool = False
     phase: str = "turn"
@@ -97,11 +101,14 @@ def take_turn(
     sign: Sign | None = None,
     check_mode: bool = False,
 ) -> Calls:
-    """Yield the calls of a step, in order. In the phase ``wait`` only those after the start.
+    """Yield the module calls that carry out a step, in order. The caller sends back the result of each call.
 
-    ``discovery`` are variables that the discovery token adds to a first start, ``secrets`` the confidential ones.
-    ``sign`` issues the certificates for the host's public keys. In check mode the membership is not changed, and the
-    plan has already validated it.
+    In the phase ``wait``, only the calls that follow the start of the server are yielded. Check mode skips membership
+    changes, which the plan has already validated.
+
+    :param discovery: the environment variables that the discovery token adds to a bootstrap.
+    :param secrets: the confidential environment variables for discovery.
+    :param sign: issues the certificates for the host's public keys.
     """
     if step.action == CERTIFY:
         created = yield Call("certificate_files", plan.certificate_files)
@@ -130,7 +137,7 @@ def take_turn(
 
 
 def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
-    """Start the server, and wait for it as long as something moves."""
+    """Yield the calls that start a server and wait for it while it makes progress. Return the last result."""
     started = yield Call("server", options)
     while started.get("job"):  # its data is being copied to another disk
         started = yield Call("server", {**options, "return_after": _REPORT, "job": started["job"]})
@@ -141,18 +148,21 @@ def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Resul
 
 
 def _operate(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
-    """Carry out an operation's step, after making the snapshot whose keys the host writes, if it has none yet."""
+    """Yield the call for a step of an operation, and return its result.
+
+    A restore of keys may first need a call that creates the snapshot on the host.
+    """
     options = dict(step.options)
     if "provide" in options:
         provided = yield Call("restore", {**plan.operation, "state": "provided", **options.pop("provide")})
-        if "kept" not in provided:  # a rehearsal ends if programs are missing
+        if "kept" not in provided:  # a dry run ends here if the etcd binaries are missing
             return provided
         options.update(snapshot=provided["kept"], discard=True)
     return (yield _operation(plan, dataclasses.replace(step, options=options)))
 
 
 def _operation(plan: HostPlan, step: Step) -> Call:
-    """The call that carries out a step of a backup, a restore or a defragmentation."""
+    """Return the module call for a step of an operation such as a backup or a restore, with its file transfers."""
     module, state = _OPERATIONS[step.action]
     if step.action in (USAGE, RESTORE_KEYS, SWITCHOVER):
         connection = {name: plan.member[name] for name in _CONNECTION if name in plan.member}
@@ -173,7 +183,7 @@ def _operation(plan: HostPlan, step: Step) -> Call:
 
 
 def _look_for_lost(plan: HostPlan) -> Call:
-    """The call that says whether the repository has backups of a cluster in whose place a new one starts."""
+    """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace."""
     identity = {
         "addresses": [f"{bracketed(member['host']).lower()}:{member['port']}" for member in plan.expected],
         "members": [member["name"] for member in plan.expected],
@@ -182,7 +192,7 @@ def _look_for_lost(plan: HostPlan) -> Call:
 
 
 def _reconnect(plan: HostPlan, step: Step) -> Call:
-    """The call that connects the members of a cluster at new addresses, before this one starts as usual."""
+    """Return the call that reconnects the members of a cluster at their new addresses, before this member starts."""
     options = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
     desired = plan.desired
     server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}
@@ -190,7 +200,10 @@ def _reconnect(plan: HostPlan, step: Step) -> Call:
 
 
 def outcome(cluster: str, step: Step, result: Result) -> str:
-    """What a step has found out, for the person who started the run; usually empty."""
+    """Return the lines to show the user after a step, such as the path and revision of a snapshot.
+
+    Only backups, restores and usage reports have such lines. For other steps, the result is an empty string.
+    """
     snapshot = result.get("snapshot") or {}
     if step.action == BACKUP and snapshot:
         proof = snapshot["problem"] or "the same content as the members"
@@ -209,7 +222,10 @@ def outcome(cluster: str, step: Step, result: Result) -> str:
 
 
 def setback(plan: HostPlan, step: Step, result: Result) -> str:
-    """Where an upgrade over several minor versions has ended; empty if it has not."""
+    """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
+
+    The result is an empty string if the step succeeded or is not part of such an upgrade.
+    """
     if not plan.upgrade or not result.get("failed"):
         return ""
     before, after = plan.upgrade
@@ -222,8 +238,9 @@ def setback(plan: HostPlan, step: Step, result: Result) -> str:
 
 
 def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:
-    """What comes before the server starts: above all, changes of the membership and decommissioning. Returns the result
-    of adding the member, if any.
+    """Yield the calls that precede the start of a server, mainly membership changes and decommissioning.
+
+    Returns the result of the call that adds the member, or an empty dictionary if no member is added.
     """
     if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
         yield _look_for_lost(plan)
@@ -243,7 +260,7 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
         joined = yield _member(plan, peer_urls=peer_urls, state=step.add, **options)
     if step.move and not check_mode:
         options = {"id": step.member_id, "peer_urls": peer_urls, "state": "learner" if step.promote else "voter"}
-        # A server that needs no restart already listens there.
+        # A server that needs no restart already listens at the new URLs, so the change causes no downtime.
         yield _member(plan, **options, **({"allow_downtime": True} if step.action == "sync_files" else {}))
     if plan.has_proxy and (step.starts_new_member or step.action == DESTROY):
         yield Call("proxy", {"service": f"{plan.desired.service}-proxy", "state": "absent"})
@@ -251,6 +268,7 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
 
 
 def _member(plan: HostPlan, **options: t.Any) -> Call:
+    """Return a call of the module ``member`` with the plan's common options and these options."""
     return Call("member", {**plan.member, **options})
 
 
@@ -264,6 +282,7 @@ def _server_options(
     *,
     check_mode: bool,
 ) -> dict[str, t.Any]:
+    """Return the options of the module ``server`` for a step. ``joined`` is the result of adding the member."""
     desired = plan.desired
     options = {
         **plan.server,

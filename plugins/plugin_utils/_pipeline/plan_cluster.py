@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The plan for one cluster, whatever a run does with it: what to refuse, what to tell, and what each host is to do.
+"""Plan any operation for one cluster: refuse invalid input, format the plan, and give each host its part.
 
-Runs on the controller.
+This module runs on the controller.
 """
 
 from __future__ import annotations
@@ -67,10 +67,14 @@ from .split_by_host import (
 
 
 class Run(t.NamedTuple):
-    """What is the same for all clusters of a run. ``variables`` are the task's, and so is ``throttle``.
+    """The input that is the same for all clusters of a run.
 
-    ``hosts`` are those of all clusters, and ``other_hosts`` those of other plays. ``errors`` are what clusters share by
-    mistake, by their names. ``open_directory`` takes a host, with whose variables a cluster's directory is opened.
+    :ivar hosts: the hosts of all clusters.
+    :ivar errors: the conflicts between clusters, by cluster name.
+    :ivar other_hosts: the inventory hosts outside this play.
+    :ivar variables: the task's variables.
+    :ivar open_directory: takes a host and a path, and opens a cluster's CA directory with that host's variables.
+    :ivar throttle: the task's ``throttle`` keyword.
     """
 
     operation: str
@@ -87,9 +91,11 @@ class Run(t.NamedTuple):
 
 
 class ClusterPlan(t.NamedTuple):
-    """The plan as text, and what each host needs of it, as plain data. Hosts without anything to do need nothing.
+    """A cluster's plan as plain data.
 
-    ``client_urls`` are those of each host's server, also where nothing changes.
+    :ivar text: the plan, formatted for the terminal.
+    :ivar parts: each host's part of the plan, by host. Hosts with nothing to do are left out.
+    :ivar client_urls: the client URLs of each host's server, even if nothing changes on the host.
     """
 
     text: str
@@ -98,11 +104,14 @@ class ClusterPlan(t.NamedTuple):
 
 
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
-    """Plan for a cluster, for which this run has made some ``rounds`` of plans before.
+    """Plan the run's operation for the cluster with this name.
 
-    :raises QuorumError: with the reasons to refuse what is asked for.
+    Outside check mode, planning may write the cluster's CAs and other files on the controller.
+
+    :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
+    :raises QuorumError: the variables are invalid, or the plan is refused.
     """
-    if rounds and run.operation == FAILOVER:  # the others may be out of reach, and follow with the next run
+    if rounds and run.operation == FAILOVER:  # the lost hosts may be unreachable, so a later run handles them
         return ClusterPlan(
             f"cluster {name}: quorum.etcd.site lets the lost data center stand by, once it is back", {}, {}
         )
@@ -121,9 +130,10 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         return _operate(cluster, run)
     if fails_over:
         refuse(cluster, check_failover(cluster.specs))
-        here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)  # of equal data, what is near counts
+        # prefer a surviving host if the data is equal
+        here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
-        named = str(cluster.specs[0].restore)  # of several clusters that left data, one
+        named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
         setting = named if named.startswith(SURVIVORS) else SURVIVORS
         cluster = cluster._replace(source=find_source(setting, cluster.name, observed, "", cluster.owner))
     elif cluster.operation == RESTORE:
@@ -142,7 +152,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
 
 
 def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
-    """Plan for an operation on servers as they run."""
+    """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation."""
     refuse(cluster, cluster.errors)
     specs = connected(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
@@ -157,6 +167,7 @@ def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
 
 
 def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
+    """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates."""
     now = dt.datetime.now(dt.timezone.utc)
     cluster, authorities_note = with_own_authorities(cluster, open_directory, check_mode=run.check_mode)
     if cluster.specs[0].datacenter:
@@ -185,7 +196,7 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     at_once = is_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
     hosts = [host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
-    # Later rounds only tell what is left to do.
+    # Later rounds only print a plan if something remains to be done.
     text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
     if install_only:
         return _parts(cluster, run, text, list(map(without_turns, hosts)))
@@ -206,7 +217,10 @@ def _with_kept_names(
 
 
 def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = "") -> ClusterPlan:
-    """``done`` is the text for the end, which comes at once if there is nothing to do."""
+    """Return the ``ClusterPlan`` with the parts of the hosts that have something to do.
+
+    :param done: the summary to print after the last turn. If no host has anything to do, it is appended to ``text``.
+    """
     if run.operation != CONVERGE:
         hosts, done = list(map(without_completion, hosts)), ""
     parts = {
@@ -222,7 +236,7 @@ def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], d
 
 
 def unread_notes(cluster: Cluster, run: Run) -> list[str]:
-    """Notes on files with variables that Ansible does not read."""
+    """Return a note for each variables file that Ansible does not read because the play is in another playbook."""
     return [
         f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
         "or use the role quorum.etcd.etcd in a play of your own"
@@ -233,7 +247,10 @@ def unread_notes(cluster: Cluster, run: Run) -> list[str]:
 def done_text(
     cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
 ) -> str:
-    """What to print once the plan is carried out. Playbooks have to be told if a group is not called etcd."""
+    """Return the summary to print after the plan is carried out: the members, and the command that shows their status.
+
+    The command names the inventory group if that group is not called ``etcd``.
+    """
     hosts, groups = {member.host for member in desired}, variables["groups"]
     own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
     group = own[0] if own and "etcd" not in own else ""
@@ -247,7 +264,7 @@ def done_text(
 
 
 def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
-    """The server as it runs, for operations that change none of its settings."""
+    """Return the desired member with its observed environment, unit and client URLs, if the host has any."""
     environment = observed.environment
     if not environment:
         return desired
@@ -258,7 +275,7 @@ def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
 
 
 def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
-    """:raises InvalidInput: a cluster that is to be destroyed is not in this run; it may be misspelled."""
+    """Raise ``InvalidInput`` if etcd_destroy names a cluster that is not in this run, perhaps through a typo."""
     cluster_names = {host.known.cluster for host in hosts}
     unknown = sorted(set(cluster.specs[0].destroy) - cluster_names)
     if unknown:
@@ -267,7 +284,7 @@ def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
 
 
 def refuse_others(cluster: Cluster, run: Run) -> None:
-    """:raises InvalidInput: a file, or the consent to lose data, is for one cluster, and this run has several."""
+    """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters."""
     everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
@@ -281,7 +298,7 @@ def refuse_others(cluster: Cluster, run: Run) -> None:
 
 
 def refuse_empty_keys(cluster: Cluster) -> None:
-    """:raises InvalidInput: ``etcd_restore_keys`` is set to nothing, as with an unset variable of a shell."""
+    """Raise ``InvalidInput`` if ``etcd_restore_keys`` is an empty list or has an empty prefix."""
     prefixes = cluster.specs[0].restore_keys
     if prefixes is not None and not (prefixes and all(prefixes)):
         remedy = "Name what the keys begin with, such as /app/. To restore everything, leave it out."
@@ -289,7 +306,7 @@ def refuse_empty_keys(cluster: Cluster) -> None:
 
 
 def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
-    """:raises InvalidInput: a name to remove or replace is one of members in several clusters, which would all go."""
+    """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters."""
     spec = cluster.specs[0]
     named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}
     for host in hosts if named else ():
@@ -304,9 +321,10 @@ def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
 
 
 def voters_after(cluster: Cluster) -> int:
-    """How many hosts are to vote after this run, or run proxies for those that do.
+    """Return how many hosts are voters or proxies after this run, including absent hosts.
 
-    Absent hosts stand by if another data center than theirs serves.
+    Standbys and members that are removed do not count. An absent host is a standby if it is not in the primary data
+    center.
     """
     serving = {spec.datacenter for spec in cluster.specs if not spec.stands_by}
     names = [spec.name for spec in cluster.specs if not spec.stands_by]
@@ -315,12 +333,15 @@ def voters_after(cluster: Cluster) -> int:
 
 
 def in_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
-    """Absent hosts with their data centers, as the inventory has them."""
+    """Yield the absent hosts with their ``datacenter`` filled in from the inventory."""
     for host in absent:
         yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))
 
 
 def elsewhere(cluster: Cluster, run: Run) -> tuple[str, ...]:
-    """The names of other clusters' members. Hosts outside this play only matter if members are to be replaced."""
+    """Return the names of other clusters' members.
+
+    Hosts outside this play are only included if members are replaced.
+    """
     candidates = run.other_hosts if cluster.specs[0].replace else ()
     return (*cluster.others, *(member_name(host, run.variables["hostvars"][host]) for host in candidates))

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The plan for a cluster with the connections and certificates that it needs, and what the controller keeps for it.
+"""Plan a cluster together with its TLS settings and certificates, and maintain its files on the controller.
 
-Runs on the controller.
+This module runs on the controller.
 """
 
 from __future__ import annotations
@@ -57,15 +57,17 @@ def prepare_tls(
     *,
     check_mode: bool,
 ) -> SecuredPlan:
-    """Choose the connections of a cluster, and plan with them. The order matters:
+    """Choose a cluster's TLS settings, plan with them, and write new CAs on the controller if the plan needs them.
+
+    The order matters:
 
     1. ``next_change`` chooses the next step towards the desired TLS mode.
-    2. ``connected`` gives the members the URLs of that step. Their authorities are missing yet, but ``check`` compares
+    2. ``connected`` gives the members the URLs of that step. Their CAs are still missing, but ``check`` compares
        settings with these URLs.
-    3. The variables and the user's own certificates are checked, and clients that would be cut off are a refusal.
-    4. ``secure`` finds the authorities and certificates that are needed, and ``make_plan`` plans with them. Nothing is
-       written: the directory is as it would be.
-    5. Only if the plan is to be carried out, new authorities are written. Step 4 is repeated with them.
+    3. The variables and the user's own certificates are checked. The plan is refused if clients would be cut off.
+    4. ``secure`` finds the CAs and certificates that are needed, and ``make_plan`` plans with them. Nothing is written
+       yet: the directory is only treated as if it had the new CAs.
+    5. New CAs are only written if the plan is going to be carried out. Step 4 is then repeated with them.
     """
     complete = is_complete(cluster)
     change = next_change(cluster.specs, cluster.observed, complete=complete)
@@ -99,7 +101,8 @@ def prepare_tls(
 
     secured, desired, cluster_plan = secured_and_planned()
     if secured.update is not None and cluster_plan.turns and not check_mode:
-        claim(spec.tls_dir, cluster.owner, complete=complete)  # first, as authorities of nobody are not taken
+        # Claim the directory first, because a later run does not use CAs in a directory without an owner.
+        claim(spec.tls_dir, cluster.owner, complete=complete)
         directory.apply(secured.update, now)
         notes += secured.update_notes
         secured, desired, cluster_plan = secured_and_planned()
@@ -116,7 +119,7 @@ def make_plan(
     :param others: the names of other clusters' members.
     """
     if secured.needed.expired and cluster.operation == CONVERGE:
-        # The members cannot connect to each other, so they are planned for once they have new certificates.
+        # The members cannot connect to each other, so the rest is planned once they have new certificates.
         return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
     options = plan_options(cluster, secured.specs[0], others, check_mode=check_mode)
     specs = {spec.host: spec for spec in secured.specs}
@@ -135,7 +138,7 @@ def make_plan(
 def plan_options(
     cluster: Cluster, spec: MemberSpec, others: tuple[str, ...], *, check_mode: bool = False
 ) -> PlanOptions:
-    """What the user allows and names. These variables are the same for all members."""
+    """Return the planner's options from one member's spec. These variables are the same for all members."""
     return fill(
         PlanOptions,
         vars(spec),
@@ -155,7 +158,7 @@ def plan_options(
 
 
 def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
-    """:raises PlanRefused: clients of a running cluster would lose their connection at once."""
+    """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed."""
     if cluster.specs[0].allow_downtime:
         return
     refusals = Refusals(cluster.name, again=cluster.round > 0)
@@ -168,9 +171,11 @@ def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
 
 
 def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
-    """The cluster with what it is known by, and with the directory that has copies of its snapshots.
+    """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
-    :param inventories: the names of the files that have its hosts.
+    The directory is only determined for a backup or a restore.
+
+    :param inventories: the names of the inventory files that contain the cluster's hosts.
     """
     spec = cluster.specs[0]
     identity = dataclasses.asdict(identity_of(cluster.specs, cluster.observed))
@@ -192,9 +197,9 @@ def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster
 
 
 def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
-    """The cluster with its own authorities, and what that means for its applications.
+    """Return the cluster with ``tls_dir`` set to its own CA directory, and a note for the user or an empty string.
 
-    :raises InvalidInput: it is not certain whose the authorities beside the inventory are.
+    :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
     """
     spec, restores = cluster.specs[0], cluster.operation == RESTORE
     if not next_change(cluster.specs, cluster.observed).files or (restores and not cluster.source.kind):
@@ -220,7 +225,10 @@ def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, che
 def keep_operator_files(
     directory: Directory, cluster: Cluster, desired: t.Sequence[Desired], now: dt.datetime
 ) -> t.Iterator[str]:
-    """Update the operator's files on the controller. Yields notes on how to use new ones."""
+    """Update the operator's client files in the CA directory, and encrypt its keys if there is a vault password.
+
+    Yields notes on how to use new files and how to protect the keys.
+    """
     if not directory.is_kept:
         return
     claim(cluster.specs[0].tls_dir, cluster.owner, complete=is_complete(cluster))

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a cluster is restored from. Runs on the controller."""
+"""Find the snapshot, WAL archive or surviving data that ``etcd_restore`` selects.
+
+This module runs on the controller.
+"""
 
 from __future__ import annotations
 
@@ -40,35 +43,41 @@ LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
 _OF_CLUSTER = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d\Z")
 _LATER = 1e11  # seconds since the epoch
-_CLOCKS = 60.0  # seconds that clocks may be apart
-_UNWRITTEN = 3600.0  # seconds; a host may have read more of its log than it has written, and writes that first
+_CLOCKS = 60.0  # how far the clocks of hosts may differ
+_UNWRITTEN = 3600.0  # A host may have read more of its WAL than it has archived. It archives the rest before a restore.
 
 HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller
 
 
 def names_file(setting: str) -> bool:
-    """Whether ``etcd_restore`` is the path of a snapshot on the controller."""
+    """Return whether a value of ``etcd_restore`` is the path of a snapshot on the controller."""
     setting = _parted(setting)[0]
     word = setting.partition("@")[0]
     return word not in ("", LATEST, SURVIVORS, RESTIC) and _moment_in(setting) is None
 
 
 def moment_to_restore(setting: str) -> float | None:
-    """The moment for which hosts compare their logs; ``None`` if ``etcd_restore`` names none."""
+    """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch, or ``None``.
+
+    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future.
+    """
     setting = _parted(setting)[0]
-    with contextlib.suppress(ValueError):  # is reported with the plan
+    with contextlib.suppress(ValueError):  # the plan reports an invalid time
         return _LATER if setting == LATEST else moment_of(setting)
     return None
 
 
 def _parted(setting: str) -> tuple[str, str]:
-    """What to restore, and the ID of the cluster whose backup it is to be; empty if that is not named."""
+    """Split a value of ``etcd_restore`` into what to restore and the cluster ID after ``@``, which may be empty."""
     match = _OF_CLUSTER.fullmatch(setting)
     return (match[1], match[2]) if match else (setting, "")
 
 
 def _moment_in(setting: str) -> float | None:
-    """:raises InvalidInput: there is no such time."""
+    """Parse a point in time into seconds since the epoch. Return ``None`` if the string does not look like a time.
+
+    :raises InvalidInput: the time does not exist or is ambiguous.
+    """
     try:
         return moment_of(setting)
     except ValueError as error:
@@ -78,15 +87,15 @@ def _moment_in(setting: str) -> float | None:
 def find_source(
     setting: str, cluster: str, observed: ObservedHosts, directory: str, identity: Identity, log_every: str = "1m"
 ) -> Source:
-    """The source that ``etcd_restore`` names; one without a kind if there is none.
+    """Return the source that a value of ``etcd_restore`` selects. Its ``kind`` is empty if no source is found.
 
-    :param directory: where copies of snapshots are on the controller.
-    :param identity: what the cluster is known by. Its backups are found by that.
-    :param log_every: how often hosts write what they have read of their logs.
-    :raises InvalidInput: the variable is empty, its file does not exist, or its moment is not kept.
+    :param directory: the directory with copies of snapshots on the controller.
+    :param identity: the cluster's identity, by which its backups are recognized.
+    :param log_every: how often hosts write to their WAL archives.
+    :raises InvalidInput: the value is empty, its file cannot be read, or no WAL archive covers its point in time.
     """
     now = max(candidate.clock for candidate in observed.values())
-    # A snapshot from a host passes through the temporary directory of this run, the parent of this process.
+    # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
     temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
     passing = os.path.join(temporary, f"restore-{cluster.replace(os.sep, '_')}{mark_of(os.getppid())}", "restore.db")
     setting, named = _parted(setting)
@@ -132,7 +141,10 @@ def find_source(
 
 
 def _verify_readable(directory: str) -> None:
-    """:raises InvalidInput: it is not known which copies are there, and one may be the latest snapshot."""
+    """Raise ``InvalidInput`` if the directory with snapshot copies exists but cannot be listed.
+
+    Such a directory may contain the latest snapshot.
+    """
     try:
         os.listdir(directory)
     except FileNotFoundError:
@@ -142,7 +154,7 @@ def _verify_readable(directory: str) -> None:
 
 
 def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
-    """What hosts have of all clusters with the name."""
+    """Yield a (host, backup) pair for the backups on each host, including backups of other clusters with this name."""
     for host, candidate in observed.items():
         for backup in (*([candidate.backup] if candidate.backup is not None else []), *candidate.other_backups):
             if backup.time or backup.moments or backup.damaged:
@@ -150,19 +162,22 @@ def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
 
 
 def _copies(copied: t.Iterable[Kept]) -> t.Iterator[HostBackup]:
-    """The newest copy on the controller, of each cluster with the name."""
+    """Yield the newest snapshot copy on the controller for each cluster with this name, paired with an empty host."""
     for kept in copied:
         for newest in kept.snapshots[:1]:
             yield "", ObservedBackup(newest.path, newest.member, **_details(newest), identity=kept.identity)
 
 
 def _details(taken: Snapshot | ObservedBackup) -> dict[str, t.Any]:
-    """What the plan depends on."""
+    """Return the time, revision, version and size of a snapshot, as keyword arguments."""
     return {name: getattr(taken, name) for name in ("time", "revision", "version", "size")}
 
 
 def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identity, list[HostBackup]]:
-    """What is known of a cluster from its backups, and these; none if it may be one of several."""
+    """Return the cluster's identity, extended by what its backups record, and the backups that belong to the cluster.
+
+    The list is empty if no backup fits, or if the backups of several clusters fit.
+    """
     owner = owner_among(cluster, [backup.identity for _host, backup in kept])
     if owner is None:
         return cluster, []
@@ -170,12 +185,14 @@ def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identi
 
 
 def _on_hosts(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
+    """Yield a candidate for each backup on the hosts, with the time range that the backup covers."""
     for _host, backup in backups_on(observed):
         times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
         yield Candidate(cluster, backup.identity, min(times, default=0.0), max(times, default=0.0), backup.revision)
 
 
 def _copied(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
+    """Yield a candidate for each cluster that has snapshot copies on the controller, with their time range."""
     for kept in copied:
         if kept.snapshots:
             newest = kept.snapshots[0]
@@ -183,16 +200,18 @@ def _copied(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
 
 
 def _others_text(others: t.Iterable[Candidate], now: float, setting: str) -> str:
+    """Return sentences that list the backups of other clusters, and the option that chooses among them."""
     return f"There are also backups of {clusters_text(others, now)}. To choose one: -e etcd_restore={setting}"
 
 
 def _with_owner(
     source: Source, name: str, cluster: Identity, owner: Identity, others: t.Sequence[Candidate] = (), now: float = 0.0
 ) -> Source:
-    """Say whose backup it is, unless it is certainly the cluster's own, and of which others there are some.
+    """Return the source with the identity of the cluster that owns the backup, and with the cluster IDs to remember.
 
-    The restored cluster remembers its IDs, also if it was made anew on its hosts before. Those of another cluster do
-    not become its own.
+    The source's text names the owner, unless the owner is certainly ``cluster``, and lists the ``others`` with backups.
+    The restored cluster remembers the IDs of its backup even if the cluster was recreated on its hosts in the meantime.
+    It does not remember the IDs of another cluster.
     """
     same, described = cluster.is_same(owner), f"{name} ({owner.label})"
     is_own = same or dataclasses.replace(cluster, ids=()).is_same(owner)
@@ -208,7 +227,7 @@ def _with_owner(
 
 
 def _stored(when: str | None, passing: str, now: float) -> Source:
-    """The newest that the restic repository has, or a moment."""
+    """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``."""
     if when is None:
         return Source("restic", "the newest snapshot and log in the restic repository", passing, time=now)
     moment = _moment_in(when)
@@ -218,7 +237,10 @@ def _stored(when: str | None, passing: str, now: float) -> Source:
 
 
 def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, now: float, log_every: str) -> Source:
-    """The newest snapshot of the cluster on a host or on the controller, or what the log on a host has after it."""
+    """Return the source with the newest state: a snapshot on a host or the controller, or a WAL archive that is newer.
+
+    The source has no ``kind`` if the cluster has no backup.
+    """
     newest = newest_snapshot(own, now)
     former = _hosts_of_former_cluster(observed, _LATER)
     archived = [
@@ -230,10 +252,10 @@ def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, 
         return Source()
     _state, until, host, backup = max(archived, key=_order, default=((), 0.0, "", ObservedBackup()))
     data = observed[host].data if host else None
-    # Without data, nothing is read any more.
+    # A host without data has stopped archiving its WAL.
     reads = data is not None and data.initialised and not is_prepared(data.path)
     unwritten = _CLOCKS
-    with contextlib.suppress(ValueError):  # it is off, or reported with the plan
+    with contextlib.suppress(ValueError):  # archiving is off, or the plan reports the invalid value
         unwritten += seconds_of(log_every)
     is_live = reads and now - until < unwritten
     if newest is None or (archived and _has_more(backup, newest[1], now if is_live else until, is_live=is_live)):
@@ -247,7 +269,10 @@ def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, 
 
 
 def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | None:
-    """Return the snapshot with the newest state. Of snapshots with the same revision, one from the future is last."""
+    """Return the (host, backup) pair of the snapshot with the newest state, or ``None`` if there is no snapshot.
+
+    Among snapshots with the same revision, a snapshot with a timestamp in the future counts as the oldest.
+    """
 
     def age_of(pair: HostBackup) -> Age:
         backup = pair[1]
@@ -273,7 +298,7 @@ def _has_more(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is
 
 
 def _order(candidate: tuple[t.Any, ...]) -> tuple[t.Any, ...]:
-    """What candidates are compared by: all but the backup itself."""
+    """Return the sort key of a candidate: the tuple without its last element, the backup."""
     return candidate[:-1]
 
 
@@ -285,9 +310,12 @@ def _of_moment(
     passing: str,
     now: float,
 ) -> Source:
-    """The archived log of the host that had most of it at that moment, or else has the least to read after a snapshot.
+    """Return the source for a point-in-time recovery: the WAL archive of the most suitable host.
 
-    :raises InvalidInput: no host has the moment.
+    That is the host whose WAL was most advanced at that time, or else the host with the least WAL to replay after a
+    snapshot.
+
+    :raises InvalidInput: no host's WAL archive covers the point in time.
     """
     former = _hosts_of_former_cluster(observed, moment)
     backups = [(host, backup) for host, backup in own if host not in former]
@@ -306,7 +334,10 @@ def _of_moment(
 
 
 def _hosts_of_former_cluster(observed: ObservedHosts, moment: float) -> set[str]:
-    """Those that were away when the cluster was restored before a moment. They archive the log of the former one."""
+    """Return the hosts that missed the cluster's last restore, and therefore archive the WAL of the previous cluster.
+
+    The result is empty if that restore happened after ``moment``.
+    """
     data_by_host = _placed({host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id})
     if max((data.restored for data in data_by_host.values()), default=0) > moment:
         return set()
@@ -314,12 +345,12 @@ def _hosts_of_former_cluster(observed: ObservedHosts, moment: float) -> set[str]
 
 
 def _placed(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
-    """Without what an interrupted restore has only prepared, unless there is nothing else."""
+    """Return the data by host without the staged data of an interrupted restore, unless there is no other data."""
     return {host: data for host, data in data_by_host.items() if not is_prepared(data.path)} or data_by_host
 
 
 def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
-    """Without data from before the last restore; all if there was none."""
+    """Return the data by host without data from before the last restore. Without a restore, return all data."""
     ordered = sort_newest_first(data_by_host.values(), lambda data: Age(data.ids, RaftState(), data.restored))
     last = next(iter(ordered), None)
     if last is None or not last.restored:
@@ -328,11 +359,15 @@ def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[st
 
 
 def _read_until(written: float, now: float) -> float:
-    """Until when a host has probably read its log, if the log is written up to some moment."""
+    """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
+
+    Returns ``now`` if the archive was written recently, and otherwise ``written``.
+    """
     return now if now - written < _UNWRITTEN else written
 
 
 def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, now: float) -> Source:
+    """Return the source that restores a point in time from the WAL archive on a host."""
     lowest, highest = backup.revisions
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
     parts = (moment_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
@@ -344,13 +379,18 @@ def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, no
 
 
 def _text(path: str, age: float, revision: int) -> str:
+    """Describe a snapshot by its path, its age, and its revision if that is known. ``age`` is in seconds."""
     return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")
 
 
 def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: str, now: float) -> Source:
-    """The host whose log goes furthest. If a restore was interrupted, what it has restored counts, not older data.
+    """Return the source for the data of the host with the most advanced WAL.
 
-    :param named: the ID of the cluster whose data it is to be; empty if that is not said.
+    Its ``kind`` is empty if no host has data.
+
+    After an interrupted restore, the restored data takes precedence over older data.
+
+    :param named: the ID of the cluster whose data to use; empty if the user has not chosen a cluster.
     :raises InvalidInput: the hosts have data of several clusters.
     """
     data_by_host = {
@@ -377,13 +417,17 @@ def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: s
 
 
 def _is_outdated(copy: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
-    """Whether a restore from data was interrupted before any server used the copy, and the former cluster went on."""
+    """Return whether ``copy`` was restored from survivors but never used, while the previous cluster advanced."""
     former = [data for data in everything if (data.cluster_id,) == copy.former_ids[:1]]
     reached = max(((data.last_term, data.last_index or 0) for data in former), default=(0, 0))
     return copy.last_term == 1 and any(copy.former_end) and reached > copy.former_end
 
 
 def _owner_of_data(data: ObservedData) -> Identity:
-    """Released versions have not noted which IDs a cluster had before it was restored. Then the addresses tell."""
+    """Return the identity of the cluster that the data belongs to: its cluster IDs and its peer addresses.
+
+    Older releases of the collection did not record which IDs a cluster had before a restore. Such data is identified by
+    its addresses alone.
+    """
     ids = () if data.restored and not data.former_ids else known_ids(data.ids)
     return Identity(ids, peer_addresses(url for urls in data.peer_urls.values() for url in urls))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What each host needs of its cluster's plan, for the tasks that follow. Pure."""
+"""Split a cluster's plan into the part that each host needs for the role's tasks."""
 
 from __future__ import annotations
 
@@ -39,16 +39,16 @@ from .._planner.plan import (
     Source,
 )
 
-# A run plans for a cluster in rounds, counted from 0. A new authority takes four, and an upgrade from 3.4 three.
+# A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
 _LAST_ROUND = 7
 _LAST_ROUND_AFTER_COLD_START = 2
-# After these plans, the cluster has a quorum and is planned for again.
+# After a plan of these kinds, the cluster has a quorum and is planned again.
 _CONTINUED = ("cold-start", "certificates", RESTORE, SWITCHOVER)
 _OPTIONAL = (
     ("certificate_files", "certificates", "certificate_names"),
     ("operation", "local"),
 )
-# The role's files of tasks, in their order, each with the fields of a host's plan that need it.
+# The role's task files in their order, each with the fields of a host's plan that make the file necessary.
 _TASKS = {
     "open_ports": ("closed_ports",),
     "verify_ports": ("new_peers", "new_log_dir"),
@@ -63,18 +63,20 @@ _TASKS = {
 }
 _UNCHANGED = Secured((), Needed({}, {}))
 _USE_RESTIC = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
-# Options of the module ``server`` with the names of fields of ``MemberSpec``, and those that no other module has.
+# Options of the module ``server`` that are named like fields of ``MemberSpec``. No other module has the first group.
 _OF_SERVER = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
 _OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_OF_SERVER)
 
 
 class Cluster(t.NamedTuple):
-    """The hosts of one cluster as this play knows them. ``others`` are the names of other clusters' members.
+    """The hosts of one cluster, as this play knows them.
 
-    ``round`` is how many plans this run has made for the cluster before. Only round 0 has the ``operation`` of the run:
-    a restore continues as a convergence. ``owner`` is whose its directories on the controller are.
-
-    In an upgrade over several versions, ``specs`` are for the first one, and ``later`` has those for the others.
+    :ivar specs: the specs of the observed hosts. In an upgrade over several versions, they describe the first step.
+    :ivar others: the names of other clusters' members.
+    :ivar round: how many plans this run has made for the cluster before.
+    :ivar operation: the run's operation in round 0. Later rounds converge the cluster, for example after a restore.
+    :ivar owner: the identity by which the cluster's directories on the controller are recognized.
+    :ivar later: the specs for each later step of an upgrade.
     """
 
     name: str
@@ -127,7 +129,7 @@ def host_plan(
     :param secured: the cluster's certificates.
     """
     spec = next(spec for spec in cluster.specs if spec.host == desired.host)
-    # Learners cannot prove a snapshot, as they do not list the members.
+    # Learners cannot verify a snapshot, because they do not list the members.
     scheduled = dataclasses.replace(spec, backup_every="") if spec.stands_by else spec
     everyone = [spec.host for spec in cluster.specs if spec.host not in cluster_plan.proxies]
     steps = [
@@ -141,7 +143,7 @@ def host_plan(
     runs_proxy = desired.host in cluster_plan.proxies
     proxied = peers(desired, cluster_plan, cluster, members, leaving=spec.remove) if runs_proxy else []
     staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
-    first_member = next((spec.host for spec in staying), "")  # it stays one
+    first_member = next((spec.host for spec in staying), "")  # a member that is not removed
     replaces = _has_wrong_version(desired, cluster_plan)
     unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
     return HostPlan(
@@ -172,7 +174,7 @@ def host_plan(
         member={
             **login,
             "cluster_id": cluster_plan.cluster_id,
-            # a member that is about to move still answers at its present URL
+            # A member that is about to move still answers at its current URL.
             "endpoints": list(dict.fromkeys([*others, *desired.client_urls, *([local.endpoint] if local else [])])),
             "name": desired.name,
             "allow_downtime": spec.allow_downtime,
@@ -207,8 +209,11 @@ def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
 
 
 def _step_of_upgrade(cluster: Cluster) -> tuple[str, ...]:
-    """The cluster's minor version and the release that members are upgraded to, if the upgrade takes several steps."""
-    if not (cluster.later or cluster.round):  # an operation takes any version, even an invalid one
+    """Return the cluster's minor version and the target release of this step, in an upgrade over several steps.
+
+    For any other plan, the result is an empty tuple.
+    """
+    if not (cluster.later or cluster.round):  # an operation accepts any version, even an invalid version
         return ()
     versions = [observed.version for observed in cluster.observed.values() if observed.version is not None]
     desired = max(Version.parse(spec.version) for spec in cluster.specs)
@@ -220,8 +225,11 @@ def _step_of_upgrade(cluster: Cluster) -> tuple[str, ...]:
 def new_releases(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
 ) -> t.Iterator[dict[str, t.Any]]:
-    """The releases or images that the host lacks, also for later steps of an upgrade. ``replaces``: the present one has
-    another version than its name says.
+    """Yield the version, path and sources of each release or image that the host must install.
+
+    The releases for later steps of an upgrade are included.
+
+    :param replaces: whether the installed release must be replaced, because its version does not match its name.
     """
     if desired.host in cluster_plan.proxies:
         return
@@ -245,7 +253,10 @@ def _operation(
     login: t.Mapping[str, str],
     others: t.Sequence[str],
 ) -> dict[str, t.Any]:
-    """Return the options of the module that carries out a backup, a restore or a defragmentation on the host."""
+    """Return the ``HostPlan`` fields ``operation`` and ``local`` for a backup, a restore or a defragmentation.
+
+    For other kinds of plans, the result is empty.
+    """
     observed = cluster.observed[desired.host]
     if kind == BACKUP:
         options: dict[str, t.Any] = {
@@ -285,9 +296,9 @@ def _operation(
 
 
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
-    """The ports to open, and the firewall that closes them; empty if there is nothing to open.
+    """Return the firewall's name and the etcd ports that it blocks, or an empty dictionary if no port is blocked.
 
-    ``zone`` is the one of firewalld that has the member's address, missing if that is the default zone.
+    The key ``zone`` is the firewalld zone of the member's address. It is missing for the default zone.
     """
     firewall = cluster.observed[spec.host].firewall
     if firewall is None:
@@ -319,7 +330,7 @@ def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: M
 
 
 def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
-    """The directory of the log, if this member starts for the first time, else empty."""
+    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     if not any(step.starts_new_member for step in steps):
         return ""
@@ -327,7 +338,7 @@ def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
 
 
 def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
-    """Whether the timer for snapshots must be written or removed."""
+    """Return whether the host's backup timer must be written or removed."""
     backup = observed.backup
     if not spec.backup_every:
         return backup is not None and backup.scheduled
@@ -335,16 +346,17 @@ def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
 
 
 def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
-    """Where a proxy reaches the members: one URL for each, sorted, since a different order would restart the proxy.
+    """Return the client URLs through which a proxy reaches the members, sorted because a new order restarts the proxy.
 
-    Members may serve clients with and without TLS. A proxy serves one kind, and those without come first.
+    Members may serve clients both with and without TLS, but a proxy uses only one scheme: the scheme of its own first
+    client URL, which is http if there are both. If no member has that scheme, all URLs are returned.
     """
     scheme = desired.client_urls[0].partition(":")[0]
     return sorted(url for url in others if url.startswith(f"{scheme}:")) or sorted(others)
 
 
 def certificate_options(spec: MemberSpec, desired: Desired, cluster: Cluster, needs: Needed) -> dict[str, t.Any]:
-    """Options for issuing the certificates of one host."""
+    """Return the ``HostPlan`` fields for a host's certificates: module options, certificates to issue, and names."""
     observed = cluster.observed[desired.host]
     return {
         "certificate_files": host_files(spec, observed, desired.environment),
@@ -354,7 +366,7 @@ def certificate_options(spec: MemberSpec, desired: Desired, cluster: Cluster, ne
 
 
 def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
-    """The options of the module ``server`` that are the same in every turn."""
+    """Return the options of the module ``server`` that are the same in every turn, without empty values."""
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
         **{name: getattr(spec, name) for name in _OPTIONS},
@@ -365,17 +377,17 @@ def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
 
 
 def is_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
-    """Whether tasks run on all hosts of the play at the same time. The answer is the same on each host."""
+    """Return whether tasks run on all hosts of the play at the same time, given ``forks`` and ``throttle``."""
     return not throttle and len(variables["ansible_play_hosts_all"]) <= int(variables.get("ansible_forks", 1))
 
 
 def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
-    """Whether the run is limited to the tag ``install``. All tasks of the role have that tag."""
+    """Return whether the run is limited to the tag ``install``. All tasks of the role have that tag."""
     return "install" in variables.get("ansible_run_tags", ())
 
 
 def without_turns(plan: HostPlan) -> HostPlan:
-    """The plan of a host for a run that only installs."""
+    """Return a host's plan for ``--tags install``: without turns, proxy, port checks or user management."""
     return dataclasses.replace(
         without_completion(plan),
         length=0,
@@ -389,24 +401,24 @@ def without_turns(plan: HostPlan) -> HostPlan:
 
 
 def without_completion(plan: HostPlan) -> HostPlan:
-    """The plan of a host for a run that leaves users and the timer for snapshots alone.
+    """Return a host's plan without user management and, in the first round, without changes to the backup timer.
 
-    After a restore to new machines, the cluster has no timer yet.
+    Later rounds keep the timer, because a cluster that was restored to new machines has no timer yet.
     """
     return dataclasses.replace(plan, users=False, schedule=plan.schedule if plan.round else {})
 
 
 def is_idle(plan: HostPlan) -> bool:
-    """Whether the host has nothing to do. Hosts of a cluster take turns together, so all of them have as many."""
+    """Return whether the host has nothing to do. If its cluster's plan has any turn, no host of the cluster is idle."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
     return not (plan.length or has_tasks)
 
 
 def tasks_of(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
-    """The role's files of tasks that carry out these plans of hosts, in their order, each with its ``turn``.
+    """Yield the role's task files that carry out these host plans, in order, as ``{"tasks": FILE}``.
 
-    Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
-    and skip what they do not need.
+    The entry for a turn also has the turn's number in ``turn``. Ansible runs the includes of a loop in the order of the
+    hosts, not of the loop. So all hosts include the same files, and skip the tasks that they do not need.
     """
     for file, fields in _TASKS.items():
         if file == "turn":
@@ -417,8 +429,10 @@ def tasks_of(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str,
 
 
 def _tasks_of_turn(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
-    """The file for a turn: members that start together wait for each other, and those of a new cluster may have to find
-    each other.
+    """Return the name of the task file for a turn.
+
+    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` if hosts must wait for each other, and
+    otherwise ``turn``.
     """
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
     if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
@@ -428,9 +442,9 @@ def _tasks_of_turn(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> s
 
 
 def result_of(plan: HostPlan) -> dict[str, t.Any]:
-    """The plan of a host as plain data, without the options of an operation or of certificates if it has none.
+    """Return a host's plan as plain data, without the fields for an operation or certificates if they are unused.
 
-    ``restic``: the host needs it.
+    The additional key ``restic`` says whether the host needs restic.
     """
     unused = {name for names in _OPTIONAL if not getattr(plan, names[0]) for name in names}
     uses_restic = plan.schedule.get("every") or any(step.get("action") in _USE_RESTIC for step in plan.steps)
@@ -439,13 +453,17 @@ def result_of(plan: HostPlan) -> dict[str, t.Any]:
 
 
 def planned_again(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
-    """The hosts that act in a plan after which the cluster is planned for once more; none where that is not needed.
+    """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
-    Quorum that is lost again after a cold start is not brought back in the same run.
+    These are the hosts that act in this plan. The number of rounds is limited, so that a run does not keep restarting a
+    cluster that loses its quorum again after a cold start.
+
+    :param unfinished: whether an upgrade or a TLS change needs another plan.
     """
     if cluster.operation == SWITCHOVER and not (cluster_plan.turns or cluster.round):
-        return tuple(spec.host for spec in cluster.specs)  # an earlier run may have ended before the others stood by
-    # A new cluster starts without the members that stand by.
+        # An earlier run may have ended before the old voters became standbys.
+        return tuple(spec.host for spec in cluster.specs)
+    # A new cluster starts without its standby members.
     unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
     again = (unfinished and cluster.round < _LAST_ROUND) or (
         cluster_plan.kind in _CONTINUED and cluster.round < _LAST_ROUND_AFTER_COLD_START
@@ -456,15 +474,16 @@ def planned_again(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> 
 def step_of(
     host: str, cluster_plan: Plan, number: int, everyone: t.Collection[str] = (), *, at_once: bool
 ) -> dict[str, t.Any]:
-    """The host's step in a turn, or an empty dictionary. ``needs`` are the hosts that must not have failed before.
+    """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
 
-    These are all hosts that act in any turn, since a failed installation must prevent every turn. Only a cold start
-    continues without them: until it is finished, the cluster serves no client. A first start needs ``everyone``, the
-    hosts of all members, since each has verified that it reaches the new one. So does an upgrade in steps: each has
-    what it runs later.
+    The key ``needs`` lists the hosts that must not have failed before the step. Usually these are all hosts that act in
+    any turn, because a failed installation must prevent every turn. A cold start only needs the hosts of earlier turns,
+    because the cluster serves no client until the cold start has finished. A first start needs ``everyone``, the hosts
+    of all members, because each host has verified that it reaches the new member. So does an upgrade in steps, because
+    each host has installed its later releases.
 
     Servers that start together do so in the same task. If tasks do not run on all hosts ``at_once``, a second task
-    waits for them (``two_phase``).
+    waits for the servers (``two_phase``).
     """
     turn = cluster_plan.turns[number]
     steps = turn.steps
@@ -478,7 +497,7 @@ def step_of(
         needed = {step.host for turn in cluster_plan.turns for step in turn.steps}
         needed |= set(everyone if cluster_plan.later else ())
     if own.action != "prepare" and "peer_urls" in own.options:
-        needed = set()  # it waits for a quorum, whoever is part of it
+        needed = set()  # a reconnect waits for a quorum of any members
     if own.starts_new_member:
         needed |= {*everyone, *(step.host for step in steps)}
     return {
@@ -494,10 +513,10 @@ def step_of(
 
 
 def credentials(desired: Desired) -> dict[str, str]:
-    """Client certificates that the cluster's servers accept, by the modules' option names: a server's own certificate
-    usually works for clients, too.
+    """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
 
-    Empty if clients connect without TLS, or need no certificate.
+    The files come from the server's settings, because a server's own certificate usually works as a client certificate.
+    The result is empty if clients connect without TLS or need no certificate.
     """
     settings = desired.environment
     authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
@@ -510,9 +529,10 @@ def credentials(desired: Desired) -> dict[str, str]:
 
 
 def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.Sequence[str]) -> dict[str, str]:
-    """The environment for etcdctl on the host, so that it also reaches the ``others`` directly with ``--cluster``.
+    """Return the environment variables for etcdctl on the host: its endpoints, its certificates and ``NO_PROXY``.
 
-    A member that stands by does not serve at the URLs that it advertises.
+    ``NO_PROXY`` includes the ``others``, so that ``--cluster`` reaches them directly. The endpoints of a standby member
+    are its listen URLs, because a standby does not serve at the URLs that it advertises.
     """
     stands_by = STANDS_BY in desired.environment
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
@@ -520,7 +540,7 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     hosts = {urllib.parse.urlsplit(url).hostname or "" for url in (*desired.client_urls, *others)}
     variables = {"ETCDCTL_ENDPOINTS": own, "NO_PROXY": ",".join(sorted(hosts))}
     if desired.environment.get("ETCD_AUTO_TLS") == "true" and "ca_path" not in login:
-        # No authority has signed its certificate.
+        # The server's certificate is self-signed.
         variables.update(ETCDCTL_INSECURE_TRANSPORT="false", ETCDCTL_INSECURE_SKIP_TLS_VERIFY="true")
     return {**variables, **{names[option]: path for option, path in login.items()}}
 
@@ -528,7 +548,7 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
 def peers(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
 ) -> list[str]:
-    """Return the client URLs of the other members, desired and listed, including those of absent hosts.
+    """Return the client URLs of the other voters, both desired and listed, including the voters on absent hosts.
 
     Listed URLs that would lead the host to itself are left out, as are the URLs of members that are ``leaving``.
     """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warnings of addresses that members had better not use. Pure."""
+"""Warn about member addresses that are temporary or exposed to the internet."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ from .._desired.variables import accepts_any_source, any_source_setting
 def address_warnings(
     desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], new: t.Collection[str]
 ) -> t.Iterator[str]:
-    """Warn of temporary addresses, and of public ones if the member on the host is ``new``."""
+    """Yield warnings about temporary IPv6 addresses, and about new members that listen on public addresses.
+
+    :param new: the hosts whose members start for the first time.
+    """
     exposed = []
     strict = {
         desired.host
@@ -39,7 +42,10 @@ def address_warnings(
 
 
 def _temporary(desired: Desired, system: ObservedSystem, *, refused: bool) -> t.Iterator[str]:
-    """``refused``: peers only accept connections from addresses in the member's certificate."""
+    """Yield a warning if a member serves at a temporary IPv6 address, or would be rejected when connecting from one.
+
+    :param refused: whether peers only accept connections from the addresses in the member's certificate.
+    """
     address = host_of(desired.peer_urls[0])
     if address in system.temporary:
         lasting = [other for other in system.addresses if ":" in other and other not in system.temporary]

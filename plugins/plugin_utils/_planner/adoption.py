@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What keeps a member that another tool has set up from being adopted, and what adoption changes. Pure."""
+"""Find what the adoption of an unmanaged server changes, and which differences prevent the adoption."""
 
 from __future__ import annotations
 
@@ -21,11 +21,12 @@ from .._desired.tls import OWN_SETTINGS
 from .._desired.unit import hidden_directory
 from .._desired.variables import CONTAINERS
 
-# --- What the adoption of a server changes in effect ---
+# --- What an adoption changes ---
 
-# Directories that differ are refused. Otherwise they are the same ones, which a server may name in other ways.
+# These settings are not compared. Different directories are refused elsewhere, and the server may spell the same
+# directory in another way.
 _SAME = ("ETCD_CONFIG_FILE", "ETCD_DATA_DIR", "ETCD_WAL_DIR")
-_LOCAL = "http://localhost:1"  # without a setting, it listens there or nowhere
+_LOCAL = "http://localhost:1"  # stands in for an unset URL: by default, etcd listens on localhost or not at all
 _MEANINGS = {
     "Exec": "is not run any more",
     "Standard": "the journal, and this file ends",
@@ -34,8 +35,9 @@ _MEANINGS = {
 
 
 def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
-    """The version, settings and surroundings that differ. Another spelling, a default that is set, or a flag instead of
-    a variable is no change.
+    """Return the changes that an adoption makes to a server's version, effective settings, and unit or container.
+
+    A different spelling, an explicitly set default value, or a flag instead of an environment variable is not a change.
     """
     after = Version.parse(desired.version)
     before = observed.version or after
@@ -53,13 +55,16 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
 
 
 def _is_opened(variable: str, before: str | None, after: str | None) -> bool:
-    """Whether a server listens for other machines where it only did for its own one."""
+    """Return whether a listen URL setting changes from loopback addresses only to an externally reachable address."""
     places = [[host for host, _port in listen_addresses("", {variable: urls or _LOCAL})] for urls in (before, after)]
     return all(map(is_loopback, places[0])) and not all(map(is_loopback, places[1]))
 
 
 def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """What the present unit or container does for the server, and the new unit does not."""
+    """Yield a change for each feature of the current unit or container that the new unit does not keep.
+
+    Examples are unit directives, an HTTP proxy and the container engine's log.
+    """
     process = observed.process
     if process is None:
         return
@@ -74,7 +79,7 @@ def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[C
         yield Change("log", f"{keeper.kind} logs {keeper.name}", f"journalctl --unit={desired.service}")
 
 
-# --- What keeps a member that another tool has set up from being adopted ---
+# --- What prevents an adoption ---
 
 
 SHARED_NAME_REMEDY = (
@@ -84,19 +89,21 @@ SHARED_NAME_REMEDY = (
 
 
 def has_to_move(directory: str) -> bool:
-    """Whether a unit cannot have its data there, or a container engine deletes it once the container is gone. Then the
-    adoption moves the data.
+    """Return whether an adoption must move the data out of this directory.
+
+    That is the case for a container volume, which the engine deletes with the container, and for a directory that the
+    unit's sandbox hides.
     """
     return bool(volume_of(directory) or hidden_directory(directory))
 
 
 def separate_config_dir(service: str) -> str:
-    """Where the collection has its files if another tool has some of the same names in the usual directory."""
+    """Return the configuration directory to use if another tool has its own ``etcd.env`` in the default directory."""
     return f"/etc/quorum-{service}"
 
 
 def start_hint(keeper: Keeper) -> str:
-    """How to let a keeper run a stopped server again."""
+    """Return the command or instruction that makes a supervisor start its stopped server again."""
     if keeper.kind == "kubelet":
         return f"move its manifest back to {keeper.name}"
     return f"systemctl start {keeper.unit}" if keeper.unit else f"{keeper.kind} start {keeper.name}"
@@ -105,7 +112,7 @@ def start_hint(keeper: Keeper) -> str:
 def differences(
     desired: Desired, member: Member, observed: ObservedHost, cluster_version: Version | None
 ) -> t.Iterator[tuple[str, str]]:
-    """All differences between a member and the variables that an adoption must not change, each with what to do."""
+    """Yield a (problem, remedy) pair for each difference from the variables that prevents a member's adoption."""
     keeper = observed.process.keeper if observed.process is not None else observed.service.keeper
     if keeper is not None and keeper.problem:
         yield keeper.problem, keeper.remedy
@@ -138,6 +145,7 @@ def differences(
 
 
 def _other_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
+    """Yield a (problem, remedy) pair if the member's listed peer URLs or client URLs are not the desired URLs."""
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),
         ("client", member.client_urls, desired.client_urls, "etcd_client_port"),
@@ -158,7 +166,10 @@ def _other_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.I
 
 
 def _tls_remedy(observed: ObservedHost) -> str:
-    """Only the scheme differs: the variables lack the certificates that the member has, or have those that it lacks."""
+    """Return the remedy for a member whose URLs only differ from the desired URLs in their scheme.
+
+    Either the variables lack the certificates that the member uses, or they enable TLS for a member without TLS.
+    """
     environment = observed.running
     present = [
         f"{name}: {environment[variable_of(name)]}" for name in OWN_SETTINGS if environment.get(variable_of(name))
@@ -173,5 +184,5 @@ def _without_scheme(url: str) -> str:
 
 
 def _has_left(observed: ObservedHost, url: str) -> bool:
-    """Whether a host whose server is down no longer has the address of a URL."""
+    """Return whether a host's server is down and the host no longer has the address in the URL."""
     return observed.process is None and bool(unassigned_addresses([(host_of(url), 0)], observed.system.addresses))

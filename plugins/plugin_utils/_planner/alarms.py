@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Disarm the alarm NOSPACE, and warn of other alarms. Pure."""
+"""Plan to disarm the NOSPACE alarm, and warn about other alarms."""
 
 from __future__ import annotations
 
@@ -27,11 +27,15 @@ _CONSEQUENCES = {
 def handle_alarms(
     view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
-    """Disarm NOSPACE after the last restart if every member then has space. Otherwise, warn of the alarms.
+    """Add the disarming of NOSPACE to the turns if all members are within their quota.
 
-    etcd keeps the alarm even when there is space again. Before 3.6, disarming also lets corrupt members accept writes,
-    so NOSPACE has to be the only alarm. If no member restarts, the alarm is disarmed first, so that a member that fails
-    to start cannot delay that.
+    Otherwise, warn about the alarms.
+
+    Returns the turns and the warnings. etcd keeps the alarm even when there is space again. Before 3.6, disarming also
+    lets corrupt members accept writes, so NOSPACE has to be the only alarm.
+
+    The alarm is disarmed after the last restart. If no member restarts, it is disarmed in a new first turn, so that a
+    member that fails to start cannot delay the disarming.
     """
     full = list(_describe_full_hosts(view))
     healthy = [desired for desired in view.desired if view.is_healthy(desired.host) and desired.host in listed]

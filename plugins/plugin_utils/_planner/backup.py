@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose the member that takes a snapshot: for a backup, and after a change of the minor version. Pure."""
+"""Choose the member that takes a snapshot: for a backup, and after a change of the minor version."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def draft_backup(view: ClusterView) -> Draft:
 
 
 def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
-    """End a plan with a backup if backups are scheduled and the last backup is of another minor version.
+    """Return the plan with a final backup if backups are scheduled and the latest backup is from another minor version.
 
     A release cannot read the databases of a later release, so after a downgrade every member needs a new backup.
     """
@@ -64,6 +64,6 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
 
 
 def _find_snapshot_writers(view: ClusterView) -> list[tuple[Desired, Status]]:
-    """Return the healthy voters whose backup directory answers."""
+    """Return the healthy voters whose backup directory responds, each with its status."""
     hung = {host for host, observed in view.observed.items() if observed.backup and observed.backup.problem}
     return [(desired, status) for desired, status in view.healthy_voters() if desired.host not in hung]

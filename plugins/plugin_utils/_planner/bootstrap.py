@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the first start of a new cluster, and continue or repeat a first start that did not finish. Pure."""
+"""Plan the bootstrap of a new cluster, and resume or repeat a bootstrap that did not finish."""
 
 from __future__ import annotations
 
@@ -58,7 +58,10 @@ def fresh_token(cluster: str, observed: t.Mapping[str, ObservedHost]) -> str:
 
 
 def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
-    """Return whether a host's log has only the initial entries, one for each member, so that nothing was written."""
+    """Return whether a host is still bootstrapping and its WAL has only the initial entries, one for each member.
+
+    Nothing has been written to such a member.
+    """
     size = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
     is_waiting = condition(view.observed[desired.host]) == "waiting"
     return is_waiting and _last_index(view, desired) <= (size or len(view.desired))
@@ -93,7 +96,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
 
 
 def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: str) -> Draft:
-    """Draft the rest of an interrupted bootstrap. There has been no quorum: all logs have only initial entries."""
+    """Draft the rest of an interrupted bootstrap that never reached a quorum, so all WALs have only initial entries."""
     view = dataclasses.replace(view, cluster_id=view.observed[with_data[0].host].data.cluster_id)
     version_paths, messages = check_version_changes(view, with_data, has_quorum=False)
     for desired in with_data:
@@ -115,11 +118,13 @@ def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: 
 
 
 def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draft:
-    """Start over after a failed first start whose data no longer matches the variables, such as a corrected address.
+    """Draft a new bootstrap that first moves aside the data of a failed bootstrap with other variables.
 
-    This is only safe if nothing was ever written: a new log has exactly one entry for each member. With fewer hosts
-    than entries, the missing hosts may have formed a quorum. The same is true of the existing members of a cluster that
-    a host was to join.
+    This happens, for example, after an address was corrected. It is only safe if nothing was ever written: a new WAL
+    has exactly one entry for each member. With fewer hosts than entries, the missing hosts may have formed a quorum.
+    The same is true of the existing members of a cluster that a host was going to join.
+
+    :raises PlanRefused: the data may belong to a cluster that has formed.
     """
     states = [view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE") for desired in with_data]
     if "existing" in states or len(view.desired) < max(_last_index(view, desired) for desired in with_data):
@@ -135,7 +140,7 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
 
 
 def _check_all_hosts_present(view: ClusterView, what: str) -> t.Iterator[Refusal]:
-    """Refuse a first start while hosts are absent."""
+    """Yield a refusal for each absent host. ``what`` names the operation in the message, such as "a bootstrap"."""
     for missing in view.absent:
         yield Refusal.of("hosts-missing/start", missing.host, why=missing.why, what=what)
 
@@ -148,7 +153,7 @@ def _check_registry(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def _refuse_other_bootstrap(view: ClusterView, with_data: t.Sequence[Desired]) -> t.Iterator[Refusal]:
-    """Refuse the data of a first start with other members or another token."""
+    """Yield a refusal for each host in ``with_data``, whose data is from a bootstrap with other members or token."""
     urls = [desired.peer_urls for desired in view.desired]
     tokens_by_cluster = {cluster_id(member_id(url, token) for url in urls): token for token in _list_tokens(view)}
     for desired in with_data:
@@ -180,7 +185,10 @@ def _warn_of_reused_token(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _make_first_settings(view: ClusterView, desired: Desired, token: str) -> dict[str, str]:
-    """Return the settings of a first start. etcd treats an empty ``ETCD_INITIAL_CLUSTER`` as unset."""
+    """Return the environment variables for a member's bootstrap, depending on its bootstrap method.
+
+    etcd treats an empty ``ETCD_INITIAL_CLUSTER`` as unset.
+    """
     if desired.bootstrap == "static":
         return _make_static_settings(view, token)
     settings = {"ETCD_INITIAL_CLUSTER": "", "ETCD_INITIAL_CLUSTER_STATE": "new", **desired.first_start}
@@ -188,7 +196,7 @@ def _make_first_settings(view: ClusterView, desired: Desired, token: str) -> dic
 
 
 def _make_static_settings(view: ClusterView, token: str) -> dict[str, str]:
-    """Return the settings of a first start that lists all members."""
+    """Return the environment variables for a static bootstrap, which lists all members."""
     return {
         "ETCD_INITIAL_CLUSTER": initial_cluster((desired.name, desired.peer_urls) for desired in view.desired),
         "ETCD_INITIAL_CLUSTER_STATE": "new",
@@ -197,7 +205,10 @@ def _make_static_settings(view: ClusterView, token: str) -> dict[str, str]:
 
 
 def _find_token_in_progress(view: ClusterView) -> str:
-    """Return the token of a first start in progress. A server that has just started may write its data at any time."""
+    """Return the cluster token of a server that is running or starting, or an empty string if there is no such server.
+
+    The token must be reused, because a server that has just started may write its data at any time.
+    """
     for desired in view.desired:
         if desired.bootstrap == "discovery":
             continue  # a discovery service needs a new token
@@ -211,7 +222,7 @@ def _find_token_in_progress(view: ClusterView) -> str:
 
 
 def _find_common_token(view: ClusterView, with_data: t.Sequence[Desired]) -> str | None:
-    """Return the token that, with the desired peer URLs, yields exactly the IDs in the data of all hosts."""
+    """Return the token that, with the desired peer URLs, yields the IDs in the data of all hosts, or ``None``."""
     data = {desired.host: view.observed[desired.host].data for desired in with_data}
     for token in _list_tokens(view):
         ids = {desired.host: member_id(desired.peer_urls, token) for desired in view.desired}
@@ -231,6 +242,6 @@ def _list_tokens(view: ClusterView) -> list[str]:
 
 
 def _last_index(view: ClusterView, desired: Desired) -> float:
-    """Return the index of the last entry in a host's log, or infinity if it is unknown."""
+    """Return the index of the last entry in a host's WAL, or infinity if the index is unknown."""
     index = view.observed[desired.host].data.last_index
     return float("inf") if index is None else index

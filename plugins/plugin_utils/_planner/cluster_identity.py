@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which cluster a plan is for, when the hosts of one inventory may be in several clusters. Pure."""
+"""Decide which cluster a plan is for, when the hosts of one inventory may be in several clusters."""
 
 from __future__ import annotations
 
@@ -39,9 +39,11 @@ def find_hosts_with_quorum(view: ClusterView) -> list[Desired]:
 def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView:
     """Return the view with the ID of the cluster that these hosts are in.
 
-    If the hosts are in several clusters, etcd_replace_members must name all members except those of one cluster.
+    If the hosts are in several clusters, etcd_replace_members must name all members except the members of one cluster,
+    which is then chosen.
 
-    :raises PlanRefused: it does not, or the operation replaces no members.
+    :raises PlanRefused: the hosts are in several clusters, and etcd_replace_members does not choose a cluster or does
+        not apply to the operation.
     """
     clusters = _group_by_cluster_id(view, hosts)
     named = set(view.options.replace if view.options.operation == CONVERGE else ())
@@ -69,7 +71,10 @@ def choose_cluster_by_data(view: ClusterView, *, only_healthy: bool = False) -> 
 
 
 def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple[ClusterView, list[Message]]:
-    """Ignore the answers of those hosts that are not in the chosen cluster, and warn that their writes are lost."""
+    """Return a view that ignores what the servers of other clusters report, and warnings that their writes are lost.
+
+    :param hosts: the hosts to consider. Their cluster IDs are compared with ``view.cluster_id``.
+    """
     clusters = _group_by_cluster_id(view, hosts)
     others = {cluster_id: names for cluster_id, names in clusters.items() if cluster_id != view.cluster_id}
     warnings: list[Message] = [
@@ -82,9 +87,11 @@ def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple
 
 
 def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Ignore the answers of clusters with the same ID if etcd_replace_members names all but one of them.
+    """Resolve a split into clusters with the same ID, if etcd_replace_members names the members of all but one cluster.
 
-    This comes before anything reads a member list, because the lists of these clusters have the same member IDs.
+    Returns a view that lists the hosts of the named members in ``split_off`` and ignores what their servers report, and
+    a warning. Without such a split, the view is unchanged. This function must run before anything reads a member list,
+    because the lists of these clusters have the same member IDs.
     """
     clusters = find_split_clusters(view)
     kept = [cluster for cluster in clusters if any(desired.name not in view.options.replace for desired in cluster)]
@@ -96,7 +103,7 @@ def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]
 
 
 def find_split_clusters(view: ClusterView) -> list[list[Desired]]:
-    """Return the hosts of each cluster that serves if some of these clusters have the same ID, or else nothing."""
+    """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list."""
     hosts = {desired.host: desired for desired in view.desired if not view.observed[desired.host].unused}
     observed = {host: view.observed[host] for host in hosts}
     groups = group_by_cluster(observed, [desired.peer_urls for desired in view.desired])
@@ -115,7 +122,10 @@ def cluster_id_on(view: ClusterView, host: str) -> str:
 def refuse_several_clusters(
     subject: str, clusters: t.Mapping[str, t.Mapping[str, str]], observed: t.Iterable[ObservedHost]
 ) -> Refusal:
-    """Say which host is in which cluster, and which option keeps one cluster: the restored cluster, if there is one.
+    """Return the refusal for hosts that are in several clusters.
+
+    The refusal says which host is in which cluster, and which option keeps each cluster. It does not offer to keep a
+    cluster that a restore has replaced.
 
     :param clusters: the member names by host, for each cluster ID. Clusters of two inventories may share names.
     """
@@ -133,7 +143,7 @@ def refuse_several_clusters(
 
 
 def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[Desired]]) -> Refusal:
-    """Refuse hosts that serve as separate clusters with the same ID. The remedy keeps the highest revision."""
+    """Return the refusal for separate clusters with the same ID. Its remedy keeps the highest revision."""
     answers = [view.observed[cluster[0].host].local for cluster in clusters]
     revisions = [local.status.revision if local is not None and local.status else 0 for local in answers]
     kept = clusters[revisions.index(max(revisions))]

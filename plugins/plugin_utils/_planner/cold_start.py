@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the start of a formed cluster that has lost its quorum. Pure."""
+"""Plan a cold start: the start of an existing cluster that has lost its quorum."""
 
 from __future__ import annotations
 
@@ -72,7 +72,10 @@ def draft_cold_start(view: ClusterView) -> Draft:
 
 
 def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], list[Message]]:
-    """Return the view without hosts that have another cluster's data, the hosts with this cluster's, and warnings."""
+    """Choose one cluster by the data on the hosts, and drop the hosts that have another cluster's data.
+
+    Returns the narrowed view, the hosts that have the chosen cluster's data, and warnings about the dropped hosts.
+    """
     with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
     view = choose_cluster(view, with_data)
     own = [desired for desired in with_data if cluster_id_on(view, desired.host) == view.cluster_id]
@@ -82,7 +85,7 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
 
 
 def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
-    """Warn if this run has restored the quorum before, or if members are named that it cannot change yet."""
+    """Warn if the quorum was lost again during this run, or if removals and replacements must wait for a quorum."""
     if view.options.again:
         yield PlanWarning(
             "the quorum that this run restored was lost again: check the servers' logs before you run again"
@@ -103,9 +106,10 @@ def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> 
 def _start_together(
     view: ClusterView, with_data: t.Sequence[Desired], first_starts: t.Sequence[Step], needed: int
 ) -> tuple[list[Turn], list[Message]]:
-    """Return the turns in which the members start at the same time.
+    """Return the turns in which the members start at the same time, and warnings about postponed restarts.
 
-    Running members with changed settings wait if other members start, because that may be enough for a quorum.
+    A running member with changed settings is not restarted if other members start, because starting them may be enough
+    for a quorum.
     """
     others_start = bool(first_starts) or any(view.observed[desired.host].process is None for desired in with_data)
     kept_running = [desired.host for desired in with_data if others_start and view.needs_restart(desired)]
@@ -126,9 +130,10 @@ def _start_together(
 
 
 def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
-    """Return the turns for members of which too few are at their listed addresses to form a quorum.
+    """Return the turns that start the voters if too few of them are still at their listed addresses to form a quorum.
 
-    The member with the newest log comes last: it can lead, and it reaches all other members.
+    The member with the newest WAL starts last and updates the member list: it can become the leader, and it reaches all
+    other members.
     """
     newest = max(voters, key=lambda desired: log_end(view.observed[desired.host].data))
     others = tuple(
@@ -150,7 +155,8 @@ def _draft_minority_start(
 ) -> Draft:
     """Draft the start of fewer members than a quorum, if the absent hosts may complete the quorum.
 
-    :raises PlanRefused: they cannot, or there is no member to start.
+    :raises PlanRefused: the absent hosts cannot complete the quorum, a host has no data, or there is no member to
+        start.
     """
     down = [
         desired
@@ -168,7 +174,7 @@ def _draft_minority_start(
 
 
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
-    """Describe the state of each host, and then refuse the cluster."""
+    """Yield a refusal that describes the state of each host, and then the refusal for the lost quorum."""
     for desired in view.desired:
         if desired not in with_data:
             loss = describe_loss(desired, view.observed[desired.host])
@@ -185,8 +191,9 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:
     """Return the members that start first, in the order of the inventory.
 
-    A nearly empty log may belong to a disk that was lost and replaced. Its member must not vote before the members that
-    know what was written. If exactly a quorum starts, every vote is needed, and the longest log wins the election.
+    A nearly empty WAL may belong to a disk that was lost and replaced. Its member must not vote before the members that
+    know what was written, so it is only included if it is needed for a quorum. If exactly a quorum starts, every vote
+    is needed, and the longest raft log wins the election.
     """
     with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
     nearly_empty = [desired for desired in with_data if desired not in with_entries]

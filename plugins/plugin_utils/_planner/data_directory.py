@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Describe and check the data directory of one host. Pure."""
+"""Describe and check the data directory of one host."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ _STATES = {"absent": "missing", "empty": "empty", "incomplete": "missing its log
 
 
 def space_of(size: int, environment: t.Mapping[str, str]) -> Space:
-    """Return the space of a database of ``size`` bytes under the quota in a server's environment."""
+    """Return a ``Space`` that compares a database of ``size`` bytes with the quota in a server's environment."""
     return Space(size, int(environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
 
 
 def describe_loss(desired: Desired, observed: ObservedHost) -> str:
-    """Say that a member has no data, and in which state its data directory is."""
+    """Return a sentence that says that a member has no data, and in which state its data directory is."""
     state = describe_missing_data(observed.data)
     if condition(observed) == "lost":
         return f"{desired.host} ({desired.name}) has lost its data: {state}"
@@ -40,12 +40,12 @@ def describe_missing_data(data: ObservedData) -> str:
 
 
 def describe_doubtful_data(data: ObservedData) -> str:
-    """Say where missing data may be, and why that is not certain."""
+    """Return a phrase that names other directories which may hold the missing data, and why that is not certain."""
     return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
 
 
 def move_aside_hint(observed: ObservedHost) -> str:
-    """Tell the user how to move the data directory aside."""
+    """Return a phrase for a remedy, with the command that moves the host's data directory aside."""
     return f"move the directory aside ({observed.data.aside_command})"
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the defragmentation of the members' databases. Pure."""
+"""Plan the defragmentation of the members' databases."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ MIN_FREE_PERCENT = 45
 
 
 def draft_defragmentation(view: ClusterView) -> Draft:
-    """Draft the defragmentation of one member at a time, with the leader last.
+    """Draft the defragmentation of one healthy voter at a time, with the leader last.
+
+    Only large databases with much free space are defragmented. While the NOSPACE alarm is raised, all databases are
+    compacted and defragmented, and the alarm is disarmed. Corrupt members are skipped with a warning.
 
     :raises PlanRefused: the cluster has no quorum.
     """

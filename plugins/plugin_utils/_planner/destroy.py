@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the removal of all servers of a cluster. Pure."""
+"""Plan the removal of all servers of a cluster."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def draft_destruction(view: ClusterView) -> Draft:
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
-    """Say what becomes of a host's data. Return an empty string if the host has nothing to remove."""
+    """Return a phrase that says what happens to a host's data, or an empty string if the host has nothing to remove."""
     if observed.data.initialised:
         return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
     if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:

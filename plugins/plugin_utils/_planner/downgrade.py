@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Cancel a downgrade that has begun but is no longer desired. Pure."""
+"""Cancel a downgrade that has begun but is no longer desired."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from .view import ClusterView
 def cancel_downgrade(
     view: ClusterView, turns: t.Sequence[Turn], staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
-    """Add the cancellation to the turns if the target of the downgrade matches no host's etcd_version."""
+    """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
+
+    The turns are unchanged if no downgrade is in progress, or if the etcd_version of any host still asks for it.
+    """
     target = find_agreed_versions(view).target
     if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):
         return list(turns), []

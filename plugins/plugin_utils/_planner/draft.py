@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The draft of a plan, and the steps that several kinds of plans use. Pure."""
+"""Define the draft of a plan, and build the steps that several kinds of plans use."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from .view import ClusterView
 
 @dataclasses.dataclass(frozen=True)
 class Draft:
-    """A plan whose server starts are not checked yet. ``finish.finish_plan`` makes a ``Plan`` of it.
+    """A plan whose server starts have not been checked yet. ``finish.finish_plan`` turns it into a ``Plan``.
 
     :ivar view: the view that the turns are based on.
-    :ivar version_paths: what the change of version needs, by host.
+    :ivar version_paths: what the version change requires, by host.
     :ivar cleanup: turns that come before all others, and need no checks because they start no server.
     """
 
@@ -80,7 +80,7 @@ def warn_of_incomplete_data(view: ClusterView, steps: t.Iterable[Step]) -> t.Ite
 
 
 def amend_step(turns: t.Sequence[Turn], step: Step, **fields: t.Any) -> list[Turn]:
-    """Return the turns with some fields of one step replaced."""
+    """Return the turns with the given fields of ``step`` replaced."""
     amended = dataclasses.replace(step, **fields)
     return [
         dataclasses.replace(turn, steps=tuple(amended if other is step else other for other in turn.steps))

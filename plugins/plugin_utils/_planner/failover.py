@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan a failover: restore the cluster in the surviving data center, and keep the lost members fenced. Pure.
+"""Plan a failover: restore the cluster in the surviving data center, and keep the lost members fenced.
 
 The view has the members as they are desired afterwards, so the members of the lost data center are the standbys.
 """
@@ -44,7 +44,7 @@ def has_stragglers(survivors: ClusterView) -> bool:
 
 
 def draft_failover(view: ClusterView) -> Draft:
-    """Draft a stop of the reachable servers in the lost data center, and then a restore in the surviving one.
+    """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """
@@ -62,7 +62,7 @@ def draft_failover(view: ClusterView) -> Draft:
 
 
 def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
-    """Say what a failover loses with the hosts of the lost data center that it cannot reach."""
+    """Yield a warning if hosts of the lost data center are unreachable, since the failover may lose their writes."""
     hosts = [host.host for host in view.absent if host.datacenter != view.options.failover_to]
     if hosts:
         yield (
@@ -72,7 +72,10 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
 
 
 def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
-    """Give all desired members the same record of former members, and return the record. It needs data centers."""
+    """Return the view with the same merged fence record on all desired members, and that record.
+
+    A cluster without data centers has no fencing: the view is unchanged, and the record is ``None``.
+    """
     if not view.options.datacenter:
         return view, None
     record = merge_records(view.observed.values(), view.cluster_id, view.options.remove)

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep the members of a lost data center fenced, and report what prevents that. Pure.
+"""Keep the members of a lost data center fenced, and report what prevents fencing.
 
-A lost member cannot be changed. It finds out about a failover only while a server at an address that it knows has a
-certificate that it trusts. A run therefore keeps both until the lost member has rejoined, or the user has named it in
-``etcd_remove_members``.
+A run cannot change a lost member. The member only detects a failover if a server at an address that it knows has a
+certificate that it trusts. A run therefore keeps such an address and certificate until the lost member has rejoined, or
+the user has named it in ``etcd_remove_members``.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _PEER_TLS_PREFIX = "ETCD_PEER_"
 def merge_records(
     observed: t.Iterable[ObservedHost], cluster_id: str, forgotten: t.Collection[str] = ()
 ) -> FenceRecord:
-    """Combine the records of all members of a cluster, without the members with the ``forgotten`` names."""
+    """Return the union of the fence records on all hosts of a cluster, without the members named in ``forgotten``."""
     records = [host.fence.record for host in observed if host.fence and host.data.cluster_id == cluster_id]
     members = {name: url for record in records for name, url in record.members.items() if name not in forgotten}
     former_ids = {former_id for record in records for former_id in record.former_ids}
@@ -34,7 +34,7 @@ def merge_records(
 
 
 def find_lost(record: FenceRecord, present: t.Iterable[Member | Desired]) -> list[str]:
-    """Return the names of the former members that have neither the name nor the address of a present member."""
+    """Return the names of the members in the fence record that match no current member by name or by address."""
     present = list(present)
     names = {member.name for member in present}
     addresses = set(peer_addresses(url for member in present for url in member.peer_urls))
@@ -48,7 +48,11 @@ def find_lost(record: FenceRecord, present: t.Iterable[Member | Desired]) -> lis
 def find_lost_members(
     observed: t.Collection[ObservedHost], joining: t.Iterable[Desired] = (), forgotten: t.Collection[str] = ()
 ) -> list[str]:
-    """Return the names of the members that the cluster has lost in a failover or a restore, and that are still away."""
+    """Return the sorted names of the members that were lost in a failover or a restore, and have not rejoined.
+
+    :param joining: desired members that count as having rejoined.
+    :param forgotten: the names of members to leave out.
+    """
     serving = [host for host in observed if host.local is not None and host.local.members is not None]
     present: list[Member | Desired] = [*listed_members(observed), *joining]
     cluster_ids = {host.data.cluster_id for host in serving or observed}
@@ -57,18 +61,18 @@ def find_lost_members(
 
 
 def find_witnesses(record: FenceRecord, members: t.Iterable[Member | Desired]) -> list[str]:
-    """Return the names of the members at addresses that the lost members know."""
+    """Return the names of the members whose peer addresses are in the fence record, so lost members can reach them."""
     known = set(peer_addresses(record.members.values()))
     return [member.name for member in members if not known.isdisjoint(peer_addresses(member.peer_urls))]
 
 
 def forget_option(lost: t.Sequence[str]) -> str:
-    """Return the option with which the user declares that lost members never start again."""
+    """Return the command-line option with which the user declares that the lost members will never start again."""
     return variable_option("etcd_remove_members", lost)
 
 
 def describe_lost(lost: t.Sequence[str]) -> str:
-    """Explain what fencing needs for the lost members, and how to end that."""
+    """Return the warning about lost members: what their fencing depends on, and how to resolve the situation."""
     return (
         f"{', '.join(lost)} did not rejoin after a failover or restore. Fencing stops such a member only while it "
         "knows the address of a current member, and both accept each other's certificates. Run quorum.etcd.site "
@@ -87,9 +91,9 @@ def changes_peer_tls(desired: Desired, observed: ObservedHost) -> bool:
 
 
 def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool = False) -> t.Iterator[str]:
-    """Describe why members are fenced, and what keeps fencing from working. Each text occurs once, with its hosts.
+    """Yield messages that say why members are fenced or why fencing does not work. Each message lists its hosts.
 
-    :param repairs: whether the run starts missing watchers, so that they need no mention.
+    :param repairs: whether the run installs missing or outdated fence services, so that they need no message.
     """
     hosts_by_text: dict[str, list[str]] = {}
     for host, observation in observed.items():
@@ -99,6 +103,7 @@ def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool =
 
 
 def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
+    """Yield the fencing problems of one host, each with its remedy."""
     fence, service = observed.fence, observed.service.name
     if fence is None:
         return
@@ -122,7 +127,7 @@ def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
 
 
 def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield what has to change in the fencing of a member, which needs no restart."""
+    """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
     fence, record = observed.fence, desired.fence_record
     if fence is None or record is None:
         return
@@ -134,9 +139,10 @@ def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change
 
 
 def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequence[str]) -> str:
-    """Return the ID that a restored cluster has to follow, so that members which miss the restore recognize it.
+    """Return the latest known ID of a cluster, from which a restore derives the next cluster ID.
 
-    Data of an unrelated cluster on one of the hosts must not count, even if its ID is greater.
+    Members that miss the restore recognize the restored cluster by that sequence of IDs. The data of an unrelated
+    cluster on one of the hosts is ignored, even if its ID is greater.
 
     :param restored_ids: the IDs that the cluster in the snapshot is known to have had.
     """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make a plan of a draft: check every start of a server, and add what has to happen before it. Pure."""
+"""Turn a draft into a plan: check every start of a server, and add what has to happen before the start."""
 
 from __future__ import annotations
 
@@ -57,16 +57,20 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
 
 
 def _free_proxy_ports(view: ClusterView) -> list[Turn]:
-    """Return the turn that removes unused servers from the hosts of proxies, if there are any."""
+    """Return a list with the turn that removes unused servers from proxy hosts, or an empty list."""
     hosts = [host for host in view.unused if host in view.proxies]
     steps = tuple(Step(host, "remove", _UNUSED, decommission=True, unused=True) for host in hosts)
     return [Turn(steps, "proxies need the ports of unused servers")] if steps else []
 
 
 def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
-    """Add what must happen before a step: the removal of an unused server, a move, a snapshot or a downgrade."""
+    """Return the step with its preparations added to its fields and its reason.
+
+    Preparations are the removal of an unused server, a move of the data, a raft snapshot, or enabling a downgrade.
+    """
     if step.decommission and step.host not in view.unused:
-        # Another run may have put a new member there. A person may have left a copy of a lost member's data.
+        # Only this member's data may be moved aside: another run may put a new member on the host in the meantime.
+        # Without data, expect the removed member's ID, because a person may have left a copy of its data.
         step = dataclasses.replace(step, data_id=view.observed[step.host].data.member_id or step.remove)
     if step.starts_new_member:
         address = host_of(view.get_desired(step.host).peer_urls[0])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Predict the membership of a cluster turn by turn, and what etcd would reject on the way. Pure."""
+"""Predict the membership of a cluster turn by turn, and what etcd would reject on the way."""
 
 from __future__ import annotations
 
@@ -63,7 +63,10 @@ class Forecast:
         return dataclasses.replace(forecast, up=self.up | {member_id})
 
     def after_removal(self, member_id: str, *, verb: str = "leave") -> Forecast:
-        """Remove a member if it is listed. The remaining voters must have a quorum. ``verb`` is for the refusal."""
+        """Remove a member if it is listed, and add a refusal if the remaining voters would have no quorum.
+
+        :param verb: completes "cannot ..." in the refusal.
+        """
         member = self.members.get(member_id)
         remaining = {other_id: other for other_id, other in self.members.items() if other_id != member_id}
         forecast = dataclasses.replace(self, members=remaining)
@@ -80,7 +83,7 @@ class Forecast:
         return forecast.with_messages([refusal])
 
     def after_move(self, member_id: str, urls: tuple[str, ...]) -> Forecast:
-        """Change the peer URLs of a member."""
+        """Change the peer URLs of a member, and add a refusal if another member has one of these URLs."""
         member, holder = self.members[member_id], self._find_holder(member_id, urls)
         forecast = self._with_member(dataclasses.replace(member, peer_urls=urls))
         if holder is None:
@@ -89,7 +92,7 @@ class Forecast:
         return forecast.with_messages([refusal])
 
     def after_join(self, new: Member) -> Forecast:
-        """Add a healthy member."""
+        """Add a healthy member, and add refusals if etcd would reject the join."""
         return self._with_member(new).after_start(new.id).with_messages(self._check_join(new))
 
     def choose_next_move(self, moves: t.Mapping[str, tuple[str, ...]]) -> str:
@@ -114,7 +117,7 @@ class Forecast:
             yield Refusal.of("peer-url-taken/join", new.label, urls=",".join(new.peer_urls), holder=holder.label)
 
     def _find_holder(self, member_id: str, urls: t.Sequence[str]) -> Member | None:
-        """Return another member that is listed with one of the peer URLs. etcd accepts no duplicates."""
+        """Return another member that is listed with one of the peer URLs, or ``None``. etcd rejects duplicates."""
         others = (member for member in self.members.values() if member.id != member_id)
         return next((member for member in others if set(member.peer_urls) & set(urls)), None)
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which hosts join a cluster as new members, possibly in place of their old members. Pure.
+"""Decide which hosts join a cluster as new members, possibly in place of their old members.
 
 A host always joins with a new member ID and without data.
 """
@@ -50,7 +50,7 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
 
 
 def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
-    """Explain why a member in etcd_replace_members stays: it has its data, perhaps from a previous run."""
+    """Yield a note if a member in etcd_replace_members is kept because it already has usable data."""
     observed = view.observed[desired.host]
     if desired.name in view.options.replace and _has_usable_data(observed.data, member):
         yield PlanNote(
@@ -60,7 +60,7 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
 
 
 def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
-    """Refuse a host that has the data of another member than its own, or whose member was removed."""
+    """Return the refusal for a host that has another member's data, or whose member was removed."""
     data = view.observed[desired.host].data
     if _is_of_newer_cluster(view, data):
         code = "data-of-another-member/newer"
@@ -139,7 +139,7 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
     if own.cluster_id == view.cluster_id:
         return desired.stands_by and own.initialised and member is None
     related_ids = {view.cluster_id}
-    # Members that have joined do not know which IDs their cluster had before, so the IDs are collected in two passes.
+    # Members that joined later do not know the cluster's earlier IDs, so the IDs are collected in two passes.
     for data in [host.data for _pass in range(2) for host in view.observed.values()]:
         if related_ids.intersection(data.ids):
             related_ids.update(data.ids)
@@ -153,12 +153,16 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
 
 
 def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
-    """Return whether data is of a cluster that was restored later than this cluster, and has had a leader since."""
+    """Return whether the data is from a cluster that was restored later than this cluster and has elected a leader."""
     return data.last_term != 1 and bool(data.former_ids) and int(data.cluster_id, 16) > int(view.cluster_id, 16)
 
 
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
-    """Say how many log entries only this data has, if the cluster was restored from the data of other members."""
+    """Return a clause for a step's reason that counts the raft entries which exist only in this host's old data.
+
+    Such entries arise if the cluster was restored from another member's data. The clause is empty if the data belongs
+    to the current cluster.
+    """
     if own.cluster_id == view.cluster_id:
         return ""
     ids = view.cluster_id, own.cluster_id

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the operations on keys, for which no server stops: the usage report, and the restore of some keys. Pure."""
+"""Plan the operations on keys, which stop no server: the usage report, and the restore of selected keys."""
 
 from __future__ import annotations
 

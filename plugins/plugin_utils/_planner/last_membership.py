@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reconstruct the membership of a cluster without a quorum from logs, files and outdated member lists. Pure."""
+"""Reconstruct the membership of a cluster without a quorum from WALs, files and outdated member lists."""
 
 from __future__ import annotations
 
@@ -16,12 +16,15 @@ from .view import ClusterView
 
 
 def log_end(data: ObservedData) -> tuple[int, int]:
-    """Return the term and the index of the last entry. Of two members, only the one with the greater end can lead."""
+    """Return the term and the index of the last raft entry in the data.
+
+    Of two members, only the member with the greater pair can be elected leader.
+    """
     return data.last_term, data.last_index or 0
 
 
 def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
-    """Return the member list of the most advanced server that runs without a quorum."""
+    """Return the last known member list of the running server with the highest applied index, or ``None``."""
     lists = [
         (local.status.raft_applied_index, local.last_known)
         for local in (view.observed[desired.host].local for desired in view.desired)
@@ -31,7 +34,7 @@ def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
 
 
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
-    """Return the members whose data these hosts have, with their peer URLs if a log has the URLs."""
+    """Return the members whose data these hosts have, with their peer URLs if a WAL contains the URLs."""
     urls = _read_peer_urls_from_log(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
     return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
@@ -40,7 +43,7 @@ def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> l
 def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
     """Return the listed peer URLs, by host, of the members that are desired at other URLs.
 
-    For a member that no list has, the URLs that it was last configured with count.
+    If no member list contains a member, the URLs in its last configuration are used.
     """
     listed = _read_peer_urls_from_log(view)
     listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
@@ -53,10 +56,10 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
 
 
 def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
-    """Estimate the number of voters, and warn of hosts that are assumed to be new.
+    """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
 
     Blank hosts count as new unless something lists them. Hosts without data that are to be removed do not count. An
-    underestimate is safe, because the servers' own logs have the real number.
+    underestimate is safe, because the servers themselves use the real number from their WALs.
     """
     members = find_last_member_list(view)
     if members is not None:
@@ -103,5 +106,5 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
 
 
 def _read_peer_urls_from_log(view: ClusterView) -> dict[str, tuple[str, ...]]:
-    """Return the peer URLs by member ID from the newest log. The result is empty if no log was read."""
+    """Return the peer URLs by member ID from the newest WAL. The result is empty if no WAL was read."""
     return max((host.data for host in view.observed.values()), key=log_end).peer_urls

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether etcd_replace_lost may replace a member that has lost its data. Pure."""
+"""Decide whether etcd_replace_lost may replace a member that has lost its data."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ LostMembers = t.Mapping[str, t.Tuple[str, ...]]
 
 
 def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMembers:
-    """Find the members that have lost their data and are not named. Without etcd_replace_lost, return no members."""
+    """Return the hosts that have lost their member's data, each with the reasons against replacing it automatically.
+
+    Members in etcd_replace_members are left out. Without etcd_replace_lost, the result is empty.
+    """
     if not view.options.replace_lost:
         return {}
     hosts = [desired.host for desired in view.desired if _is_lost(view, desired, listed.get(desired.host))]
@@ -35,7 +38,7 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
 
 
 def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Refusal:
-    """Refuse a listed member that has lost its data and may not be replaced."""
+    """Return the refusal for a listed member that has lost its data and may not be replaced."""
     return Refusal.of(
         "member-data-lost/member",
         desired.host,
@@ -47,7 +50,7 @@ def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: 
 
 
 def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
-    """Return a sentence to append to a refusal if there are reasons against applying etcd_replace_lost."""
+    """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string."""
     obstacles = lost.get(desired.host)
     return f". It is not replaced by etcd_replace_lost, since {', and '.join(obstacles)}" if obstacles else ""
 
@@ -74,7 +77,7 @@ def _describe_unhealthy(
 
 
 def _describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
-    """Describe why missing data may still exist."""
+    """Yield the reasons to believe that missing data still exists, such as an unmounted file system."""
     if data.moves:
         yield describe_doubtful_data(data)
     if data.held:

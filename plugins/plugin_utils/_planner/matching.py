@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Match the hosts of the inventory to the members that etcd lists, and recognize copies of a member's data. Pure."""
+"""Match the hosts of the inventory to the members that etcd lists, and recognize copies of a member's data."""
 
 from __future__ import annotations
 
@@ -44,7 +44,10 @@ def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, M
 
 
 def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
-    """Return the hosts with a copy of a member's data that etcd_replace_members names, and refusals for the rest."""
+    """Find the hosts that have a copy of another host's member data.
+
+    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy.
+    """
     named, refusals = [], []
     for member in members:
         home = _find_home(view, member)
@@ -82,9 +85,10 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
 
 
 def replace_option(view: ClusterView, desired: Desired) -> str:
-    """Return the option that replaces this host's member, even if another member has its future name.
+    """Return the ``-e etcd_replace_members=...`` option that replaces this host's member.
 
-    The option keeps the names that are given already. Otherwise two refusals would lead to each other.
+    The option uses the member's current name if another member has its desired name. It also keeps the names that the
+    user has already given, because otherwise the remedies of two refusals would lead to each other.
     """
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find out what each desired member of a cluster with a quorum needs: a join, a start, a restart or new files. Pure."""
+"""Find out what each desired member of a cluster with a quorum needs: a join, a start, a restart or new files."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Map
 
 
 def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
-    """Return the change for a listed member: its step if it has one, or else a rolling restart or a wait."""
+    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change."""
     if step is not None and step.move and step.action == "sync_files":
         return PendingChanges(url_updates=(step,))
     if step is not None:

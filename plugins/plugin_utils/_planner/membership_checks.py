@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check new members against the member list: the limit of learners, and members outside the inventory. Pure."""
+"""Check new members against the member list: the limit of learners, and members outside the inventory."""
 
 from __future__ import annotations
 
@@ -62,10 +62,11 @@ def check_learner_limit(
 def check_foreign_cluster(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> t.Iterator[Refusal]:
-    """Refuse to add members that are not named to a cluster whose voters are mostly outside the inventory.
+    """Refuse unconfirmed joins to a cluster whose voters are mostly missing from the inventory.
 
-    A machine may be in this inventory without having left the cluster of another inventory. An inventory that has the
-    CA of the cluster does manage it, and adopting a part of a cluster is an explicit decision.
+    A machine may be in this inventory without having left the cluster of another inventory. A join is allowed if
+    etcd_replace_members names the new member, if the inventory manages the cluster's CA, or if the hosts are being
+    adopted, since adopting a part of a cluster is an explicit decision.
     """
     members = view.members or ()
     joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
@@ -89,7 +90,10 @@ def check_foreign_cluster(
 def allow_for_unknown_members(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> tuple[PendingChanges, list[Message]]:
-    """Warn of members outside the inventory, and mark the joins that etcd rejects while such a member is down."""
+    """Return the changes with their joins marked if members are missing from the inventory, and a warning for each.
+
+    etcd may reject joins while such a member is down, so marked joins (``Step.strangers``) give up sooner.
+    """
     warnings: list[Message] = []
     for member in _find_unknown_members(view, listed):
         is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"

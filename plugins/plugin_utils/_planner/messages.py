@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the planner tells the user: notes, warnings and refusals. Pure.
+"""Define the messages of the planner: notes, warnings and refusals.
 
 Checks return or yield messages. Their caller collects the messages and decides when refusals end the planning, so that
 the user sees all reasons at once.
@@ -47,7 +47,7 @@ def refused(view: ClusterView, *messages: Message) -> PlanRefused:
 def raise_if_refused(view: ClusterView, messages: t.Iterable[Message]) -> None:
     """End the planning if there are refusals among the messages.
 
-    :raises PlanRefused: with all of these refusals.
+    :raises PlanRefused: there is at least one refusal. The exception contains all refusals.
     """
     refusals = select_refusals(messages)
     if refusals:

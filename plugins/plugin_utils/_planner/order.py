@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put the pending changes of a cluster with a quorum into turns. Pure."""
+"""Put the pending changes of a cluster with a quorum into turns."""
 
 from __future__ import annotations
 
@@ -36,7 +36,10 @@ def order_changes(
 
 
 def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
-    """Remove members without an available host early, as if they were down, or late if the other turns need them."""
+    """Return the forecast of all turns, with the removals of members without an available host placed early or late.
+
+    Such members are removed early, as if they were down, unless the other turns need them for the quorum.
+    """
     hostless = changes.hostless_removals
     early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
     if not early.is_refused or not hostless:
@@ -85,7 +88,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
 def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add the turn that decommissions the servers of other clusters with this cluster's ID.
 
-    The turn comes first: a change of the membership only verifies the cluster ID, and could reach these servers.
+    The turn comes first, because a membership change only verifies the cluster ID, and could reach these servers.
     """
     hosts = [step.host for step in joins if step.host in view.split_off]
     steps = [Step(host, "remove", "leaves the other cluster", decommission=True) for host in hosts]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which hosts take part in a plan as members, and under which names. Pure."""
+"""Decide which hosts take part in a plan as members, and under which names."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ from .view import ClusterView
 def postpone_renames(
     view: ClusterView, rename: t.Callable[[Desired, str], Desired]
 ) -> tuple[ClusterView, list[Message]]:
-    """Keep the current names if a name in etcd_remove_members or etcd_replace_members could mean two members."""
+    """Postpone renames if a name in etcd_remove_members or etcd_replace_members could refer to two members.
+
+    Returns a view in which the members keep their current names, and a warning.
+    """
     if not (view.options.remove or view.options.replace) or find_split_clusters(view):
         return view, []
     members = listed_members(view.observed.values())
@@ -43,11 +46,11 @@ def postpone_renames(
 
 
 def ignore_unused_servers(view: ClusterView) -> ClusterView:
-    """Treat a host as blank if a package has started an etcd there that was never written to.
+    """Return a view in which a host counts as blank if a package has started an etcd there that was never written to.
 
     If the desired address is localhost, the server is adopted instead.
 
-    :raises PlanRefused: such a server has been written to, so the user has to decide.
+    :raises PlanRefused: a package's server has been written to, so the user has to decide what happens to it.
     """
     unused, refusals = [], []
     for desired in view.desired:
@@ -75,7 +78,10 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
 
 
 def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Make proxies of the blank hosts that exceed the cluster's size. The order of the inventory decides which."""
+    """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them.
+
+    The hosts that come first in the inventory become members.
+    """
     if not view.options.size:
         return view, []
     members = view.members or ()
@@ -93,7 +99,7 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
 
 
 def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Leave out the standby members. They are learners, so they cannot help to form a quorum."""
+    """Return the view without the standby members, and a note. Standbys are learners and cannot help form a quorum."""
     standbys = [desired.host for desired in view.desired if desired.stands_by]
     notes: list[Message] = [PlanNote(f"{', '.join(standbys)} follow once the cluster serves")] if standbys else []
     return view.with_desired(desired for desired in view.desired if not desired.stands_by), notes

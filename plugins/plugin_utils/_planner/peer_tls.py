@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Refuse rolling restarts during which members could not connect to each other over TLS. Pure."""
+"""Refuse rolling restarts during which members could not connect to each other over TLS."""
 
 from __future__ import annotations
 

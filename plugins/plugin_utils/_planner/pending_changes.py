@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The changes that a cluster with a quorum needs, before they are put in order. Pure."""
+"""Collect the changes that a cluster with a quorum needs, before they are put in order."""
 
 from __future__ import annotations
 

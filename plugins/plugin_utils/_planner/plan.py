@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The types of a plan, and comparisons of one host's desired and observed state. Pure."""
+"""Define the types of a plan, and compare the desired and the observed state of one host."""
 
 from __future__ import annotations
 
@@ -30,17 +30,21 @@ from .fencing import fencing_drift
 
 _PRIVATE = "0700"
 
-# What a run does with a cluster. The plans of all but the first have their names as ``kind``.
+# The operations of a run. Except for CONVERGE, an operation's name is also the ``kind`` of its plan.
 CONVERGE, BACKUP, DEFRAGMENT, RESTORE, DESTROY = "converge", "backup", "defragment", "restore", "destroy"
 USAGE = "usage"
 RESTORE_KEYS = "restore-keys"  # a restore of some keys only, for which no server stops
 SWITCHOVER = "switchover"
-FAILOVER = "failover"  # a restore in the data center that is left
+FAILOVER = "failover"  # a restore in the surviving data center
 
 
 @dataclasses.dataclass(frozen=True)
 class AbsentHost:
-    """A host that cannot take part in the plan: unreachable, excluded by a limit, or in another batch."""
+    """A host that cannot take part in the plan: unreachable, excluded by a limit, or in another batch.
+
+    :ivar name: the name of the host's member.
+    :ivar why: a phrase that follows the host's name in messages, such as "is unreachable".
+    """
 
     host: str
     name: str
@@ -50,17 +54,23 @@ class AbsentHost:
 
 @dataclasses.dataclass(frozen=True)
 class Source:
-    """What a cluster is restored from; without a ``kind`` nothing.
+    """The backup or data that a cluster is restored from.
 
-    ``kind`` is ``controller`` (a file there), ``file`` (on ``host``), ``data`` (of a former member on ``host``),
-    ``moment`` (from the snapshots and the archived log on ``host``) or ``restic``. ``path`` is the file on the
-    controller, which the others pass through. ``place`` is the file or directory on the host. ``time`` is in seconds
-    since the epoch; so is ``moment``, which is 0 if the latest one is restored. ``revision``, ``version`` and ``size``,
-    that of the database, are 0 and empty if unknown.
-
-    ``identity`` is that of the cluster whose backup it is. If that is another one, ``foreign`` describes it. Without a
-    kind, ``text`` lists the clusters that there are backups of. ``former_ids`` are IDs for the new data to remember,
-    and ``former_end`` is the last entry that it has of their log, by term and index.
+    :ivar kind: ``controller`` (a snapshot file on the controller), ``file`` (a snapshot file on ``host``), ``data``
+        (the data of a surviving member on ``host``), ``moment`` (the snapshots and the WAL archive on ``host``) or
+        ``restic``. Empty if no source was found.
+    :ivar text: a description for the user. Without a ``kind``, it lists the clusters that have backups.
+    :ivar path: the snapshot file on the controller. Other kinds of sources are copied to hosts through this file.
+    :ivar place: the file or directory on ``host``.
+    :ivar time: the time of the source's state, in seconds since the epoch.
+    :ivar revision: the revision of the source; 0 if unknown.
+    :ivar version: the etcd version that wrote the source; empty if unknown.
+    :ivar moment: the point in time to restore, in seconds since the epoch; 0 for the latest state.
+    :ivar size: the size of the database in bytes; 0 if unknown.
+    :ivar identity: the identity of the cluster that the backup belongs to.
+    :ivar former_ids: the previous cluster IDs to record in the new data.
+    :ivar former_end: the term and index of the last entry that the new data has from the previous cluster's raft log.
+    :ivar foreign: a description of the backup's cluster if that is another cluster; otherwise empty.
     """
 
     kind: str = ""
@@ -84,21 +94,26 @@ class Source:
 
 @dataclasses.dataclass(frozen=True)
 class PlanOptions:
-    """What the user allows and names.
+    """The user's choices for one cluster, and the state of the run.
 
-    ``token`` is for a new bootstrap; a fresh one is drawn if it is empty.
-    ``replace_lost`` allows to replace a member that has lost its data without naming it.
-    ``users`` is true if the cluster requires authentication.
-    ``size`` is the number of members of a cluster that uses discovery, 0 for all hosts. Further hosts run proxies.
-    ``again`` is true if this run has already changed the cluster.
-    ``elsewhere`` has the names of other clusters' members, which are valid in ``remove`` and ``replace``, too.
-    ``operation`` is what to do. ``source`` is for a restore.
-    ``keys`` are the beginnings of the keys to restore; without them, the whole cluster is restored. Those with another
-    value are only written with ``overwrite_keys``, and those that the source lacks are deleted with ``delete_keys``.
-    ``destroy`` has the names of the clusters to destroy; ``delete_data`` deletes their data, too.
-    ``switchover_to`` is the data center that takes over from the other one, ``failover_to`` the one that is left.
-    ``datacenter`` is that of the first host. Members are fenced if it is not empty.
-    ``backup_dir`` is where hosts have snapshots.
+    :ivar token: the cluster token for a new bootstrap. If it is empty, a random token is used.
+    :ivar remove: the names or IDs in etcd_remove_members.
+    :ivar replace: the names in etcd_replace_members.
+    :ivar replace_lost: whether a member that has lost its data may be replaced without being named.
+    :ivar size: the number of members of a cluster that uses discovery, or 0 for all hosts. Further hosts run proxies.
+    :ivar users: whether the cluster requires authentication.
+    :ivar again: whether this run has already changed the cluster.
+    :ivar elsewhere: the names of other clusters' members, which are also valid in ``remove`` and ``replace``.
+    :ivar source: what a restore restores from.
+    :ivar keys: the prefixes of the keys to restore. Without prefixes, the whole cluster is restored.
+    :ivar overwrite_keys: whether a restore of keys overwrites keys that now have another value.
+    :ivar delete_keys: whether a restore of keys deletes keys that are not in the source.
+    :ivar switchover_to: the data center that takes over in a switchover.
+    :ivar failover_to: the surviving data center in a failover.
+    :ivar datacenter: the data center of the first host. If it is not empty, the members use fencing.
+    :ivar backup_dir: the directory for snapshots on the hosts.
+    :ivar destroy: the names of the clusters to destroy.
+    :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
     """
 
     cluster: str
@@ -129,42 +144,51 @@ class PlanOptions:
 
 @dataclasses.dataclass(frozen=True)
 class Step:
-    """What one host does in its turn.
+    """What one host does in a turn.
 
     ``action`` is one of:
-    ``bootstrap``: first start;
-    ``start``: start the server, or restart it if its configuration differs and it is unhealthy;
-    ``restart``;
-    ``sync_files``: correct files, without a restart;
-    ``join``: first start of a member that ``add`` adds;
-    ``remove``: remove a member, without a start;
-    ``stop``: stop the server, and change nothing else;
-    ``certify``: install certificates;
-    ``backup``: take a snapshot;
-    ``defragment``: give free space back;
-    ``usage``: show what fills the database;
-    ``restore-keys``: write keys of a snapshot;
-    ``provide``, ``prepare``, ``restore``, ``verify``: restore the cluster. ``restore`` starts the server;
-    ``destroy``: remove the server and a proxy.
 
-    ``options`` are those of the module that carries out a backup, a restore, ``defragment`` or ``destroy``.
-    A ``start`` has the ``phase`` ``start`` if its server cannot be healthy before the next turn. With ``peer_urls``,
-    those of all members by ID, it connects the members first.
-    ``bootstrap`` is the content of ``bootstrap.env``: ``None`` leaves the file, an empty one removes it.
-    ``token`` is the discovery token to create for the turn.
-    ``wait_for_quorum``: wait until the cluster can spare the member.
-    ``transfer_to`` names the members that may take over leadership.
-    ``downgrade`` is the minor version for which the cluster's downgrade must be enabled before the server stops, or
-    ``CANCEL``.
-    ``snapshot`` is the raft index that a snapshot of the previous release must cover before the desired release
-    starts.
-    ``disarm``: disarm the alarm NOSPACE once the server is healthy.
+    * ``bootstrap``: start the server for the first time.
+    * ``start``: start the server, or restart it if its configuration differs and it is unhealthy.
+    * ``restart``: restart the server.
+    * ``sync_files``: correct files, without a restart.
+    * ``join``: add a member as ``add`` says, and start its server for the first time.
+    * ``remove``: remove a member or decommission the host, and start no server.
+    * ``stop``: stop the server, and change nothing else.
+    * ``certify``: install certificates.
+    * ``backup``: take a snapshot.
+    * ``defragment``: release the free space in the database.
+    * ``usage``: report which keys fill the database.
+    * ``restore-keys``: write keys from a snapshot.
+    * ``provide``, ``prepare``, ``restore``, ``verify``: the stages of a restore. ``restore`` starts the server.
+    * ``switchover``: move all votes to the standby data center.
+    * ``destroy``: remove the server and the proxy.
 
-    The membership changes in this order: ``remove`` the member with this ID, but if ``unless_healthy`` is set, only
-    while its server is not healthy, wherever that runs; ``decommission`` the host, unless its log has grown beyond
-    ``last_index``, its data is of another member than ``data_id``, or ``unused`` is set and it has been written to;
-    ``add`` the host as ``learner`` or ``voter``; ``move`` it to its peer URLs; carry out the action; ``promote`` it.
-    ``strangers``: members that are not in the inventory may be down for good, and then etcd adds none.
+    A step carries out its parts in this order: ``remove``, ``decommission``, ``add``, ``move``, the action,
+    ``promote``.
+
+    :ivar bootstrap: the content of ``bootstrap.env``. ``None`` keeps the file, and an empty dictionary removes it.
+    :ivar wait_for_quorum: whether to wait until the cluster keeps its quorum without the member.
+    :ivar transfer_to: the names of the members that may take over leadership.
+    :ivar remove: the ID of a member to remove.
+    :ivar unless_healthy: whether that member is only removed while its server, on any machine, is not healthy.
+    :ivar decommission: whether to decommission the host. The next three fields can prevent that.
+    :ivar last_index: the host is not decommissioned if its WAL has grown beyond this index.
+    :ivar data_id: the host is not decommissioned if its data belongs to another member than this ID.
+    :ivar unused: if true, the host is not decommissioned if its server has been written to.
+    :ivar add: ``learner`` or ``voter`` to add the host's member.
+    :ivar strangers: whether the cluster has members outside the inventory. These members may be permanently down, and
+        etcd then rejects the addition.
+    :ivar move: whether to change the member's peer URLs to the desired URLs.
+    :ivar promote: whether to promote the learner to a voter.
+    :ivar token: the discovery token to create for the turn.
+    :ivar downgrade: the minor version for which the cluster's downgrade must be enabled before the server stops, or
+        ``CANCEL``.
+    :ivar snapshot: the raft index that a snapshot of the previous release must cover before the desired release starts.
+    :ivar disarm: whether to disarm the NOSPACE alarm once the server is healthy.
+    :ivar options: the options of the module that carries out a backup, a restore, ``defragment`` or ``destroy``. A
+        ``start`` has the option ``phase: start`` if its server cannot become healthy before the next turn. With the
+        option ``peer_urls`` (the URLs of all members, by ID), a ``start`` first reconnects the members.
     """
 
     host: str
@@ -204,10 +228,10 @@ class Step:
 
 @dataclasses.dataclass(frozen=True)
 class Turn:
-    """Steps that are taken at the same time, since they may wait for each other.
+    """A batch of steps that run at the same time, because they may wait for each other.
 
-    ``enough`` is how many of the servers must start for any of them to become healthy; 0 if they do not depend on
-    each other.
+    :ivar enough: how many of the servers must start for any of them to become healthy; 0 if they do not depend on each
+        other.
     """
 
     steps: tuple[Step, ...]
@@ -215,19 +239,21 @@ class Turn:
     enough: int = 0
 
     def is_simultaneous(self, step: Step) -> bool:
-        """Whether the server of this step starts together with others."""
+        """Return whether the step starts a server and shares this turn with other steps."""
         return len(self.steps) > 1 and step.starts
 
 
 @dataclasses.dataclass(frozen=True)
 class Plan:
-    """``kind`` is ``bootstrap``, ``resume``, ``cold-start``, ``converge``, ``backup``, ``defragment``, ``usage``,
-    ``restore``, ``restore-keys``, ``destroy`` or ``nothing``. ``proxies`` are hosts.
+    """The turns that take one cluster from its observed state to its desired state.
 
-    ``cluster_id`` is etcd's ID of the cluster, empty before a first start. No other cluster may be changed by the
-    plan. ``names`` are the names, by host, that members keep in this run although others are desired. ``later`` are
-    forecasts of the plans for the next steps of an upgrade. ``fence_record`` is what the members have to know for
-    fencing, if the plan updates that.
+    :ivar kind: ``bootstrap``, ``resume``, ``cold-start``, ``converge``, ``certificates``, ``backup``, ``defragment``,
+        ``usage``, ``restore``, ``restore-keys``, ``switchover``, ``destroy`` or ``nothing``.
+    :ivar proxies: the hosts that run a proxy instead of a member.
+    :ivar cluster_id: etcd's ID of the cluster; empty before a bootstrap. The plan must not change any other cluster.
+    :ivar names: the current names, by host, of the members whose rename is postponed to a later run.
+    :ivar later: forecasts of the plans for the next steps of an upgrade.
+    :ivar fence_record: the record that the members need for fencing, if the plan updates the record.
     """
 
     cluster: str
@@ -244,25 +270,34 @@ class Plan:
 
 @dataclasses.dataclass(frozen=True)
 class HostPlan:
-    """What one host needs of its cluster's plan. The role reads it as ``__etcd_plan``, and each turn decodes it.
+    """One host's part of its cluster's plan. The role reads it as ``__etcd_plan``, and each turn decodes it.
 
-    The cluster: ``members`` are the hosts of its members in this run, ``length`` is the number of turns, ``round`` that
-    of the plans before this one. ``again`` are the hosts that must not fail if the cluster is to be planned once more.
-    ``upgrade`` has the cluster's minor version and the next one's release, if this is a step of an upgrade over
-    several.
-
-    The turns: ``steps`` has the host's step in each of them, or an empty dictionary. ``server``, ``member`` and
-    ``certificate_files`` are the options of these modules that stay the same. ``operation`` are those of the module
-    that carries out a backup, a restore or a defragmentation, and ``local`` is the directory for a backup or the file
-    for a restore on the controller.
-
-    The host: ``spec`` has its variables, by the fields of ``MemberSpec``. Install the ``releases`` that it lacks, open
-    ``closed_ports``, reach ``new_peers``, have the log of a new member in ``new_log_dir``, run a ``proxy``, manage
-    ``users``, and ``schedule`` backups, with the options of the timer. The cluster's users are managed
-    ``users_through`` one of its hosts. ``has_proxy``: it runs a proxy now, which must stop before a member starts
-    there. ``expected`` are the members that SRV records should contain.
-
-    ``certificates`` are to be issued for ``certificate_names``.
+    :ivar etcdctl: the environment variables for etcdctl on the host.
+    :ivar peers: the client URLs of the other members.
+    :ivar members: the hosts of the cluster's members in this run.
+    :ivar length: the number of turns.
+    :ivar round: how many plans this run has made for the cluster before.
+    :ivar again: the hosts that must not fail for the cluster to be planned again. Empty if no further plan is needed.
+    :ivar steps: the host's step in each turn, or an empty dictionary for a turn without a step.
+    :ivar server: the options of the module ``server`` that are the same in all turns.
+    :ivar member: the options of the module ``member`` that are the same in all turns.
+    :ivar operation: the options of the module that carries out a backup, a restore or a defragmentation.
+    :ivar local: the directory for a backup, or the file for a restore, on the controller.
+    :ivar upgrade: the cluster's minor version and the release of the next step, in an upgrade over several versions.
+    :ivar releases: the releases that the host lacks and must install.
+    :ivar closed_ports: the ports to open in the firewall.
+    :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
+    :ivar new_log_dir: the directory that will hold the WAL of a new member.
+    :ivar proxy: whether the host is to run a proxy.
+    :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
+    :ivar users: whether this host manages the cluster's users.
+    :ivar users_through: the host through which the cluster's users are managed.
+    :ivar schedule: the options of the backup timer, if the timer must be written or removed.
+    :ivar expected: the members that SRV records should contain.
+    :ivar certificate_files: the options of the module ``certificate_files`` that are the same in all turns.
+    :ivar certificates: the certificates to issue for the host.
+    :ivar certificate_names: the names and addresses for which these certificates must be valid.
+    :ivar spec: the host's variables, by the field names of ``MemberSpec``.
     """
 
     desired: Desired
@@ -299,11 +334,15 @@ class HostPlan:
 
 
 def condition(observed: ObservedHost) -> str:
-    """The state of a host: ``blank``, ``waiting`` (its bootstrap or join is not finished), ``formed``, ``lost`` or
-    ``unmanaged``.
+    """Classify a host by its etcd data and the collection's files, and return one of these words.
 
-    A data directory without a WAL counts as no data; the files of this collection tell a blank host from a lost
-    member. Data without these files is unmanaged, unless an adoption was interrupted.
+    * ``blank``: neither data nor configuration.
+    * ``waiting``: a bootstrap or join has not finished.
+    * ``formed``: data, with the collection's configuration or the files of an interrupted adoption.
+    * ``lost``: the collection's configuration, but no data.
+    * ``unmanaged``: data without the collection's configuration.
+
+    A data directory without a WAL counts as no data.
     """
     if observed.files.bootstrap is not None:
         return "waiting"
@@ -313,7 +352,7 @@ def condition(observed: ObservedHost) -> str:
 
 
 def decommissioned(observed: ObservedHost) -> ObservedHost:
-    """The host as it will be once it is decommissioned, with its ports free."""
+    """Return the observation that a host would give after it is decommissioned: no server, no data, and free ports."""
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
     return dataclasses.replace(
         observed,
@@ -330,8 +369,9 @@ def decommissioned(observed: ObservedHost) -> ObservedHost:
 
 
 def pending(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
-    """Differences between the running process and the desired server, which need a restart. Bootstrap settings do not
-    count.
+    """Return the differences between the running process and the desired server that need a restart.
+
+    Bootstrap settings are ignored. The result is empty if no process runs.
     """
     process = observed.process
     if process is None:
@@ -364,7 +404,7 @@ def correction_of(unsafe: UnsafePath) -> Change:
 
 
 def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
-    """Differences between the host's files and the desired ones, which need no restart."""
+    """Return the differences between the host's files and the desired files. Correcting the files needs no restart."""
     changes: list[Change] = []
     if observed.files.environment is not None:
         changes += environment_changes(observed.files.environment, desired.environment, ignore=())
@@ -392,15 +432,17 @@ def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     return tuple(changes)
 
 
-# --- Certificates in a plan: members have them before anything needs them ---
+# --- Certificates, which members receive before any other turn ---
 
 CERTIFY = "certify"
 
 
 def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
-    """The plan with a first turn in which hosts get certificates, by the reason for each; hosts that leave get none.
+    """Return the plan with a new first turn that installs certificates. Hosts that leave the cluster are skipped.
 
-    etcd reads certificates again for each connection, so no server restarts for them.
+    etcd reads its certificates again for each connection, so no server has to restart.
+
+    :param reasons: why each host needs new certificates, by host.
     """
     last = {step.host: step for turn in cluster_plan.turns for step in turn.steps}
     leaving = {host for host, step in last.items() if step.action == "remove" and step.decommission and not step.unused}
@@ -412,21 +454,18 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     return dataclasses.replace(cluster_plan, kind=kind, turns=(turn, *cluster_plan.turns))
 
 
-# --- What the names in etcd_remove_members and etcd_replace_members mean while members are renamed ---
-#
-# A name means the member that has it, not the one that is to get it. If a name changed hands in the same run, the
-# next run with the same variables would remove its new owner. So members keep their names in such a run.
+# --- Names in etcd_remove_members and etcd_replace_members while members are renamed ---
 
 
 def with_name(desired: Desired, name: str) -> Desired:
-    """The desired server under another name."""
+    """Return the desired member with another name, which also appears in its environment."""
     guard = initial_cluster([(name, desired.peer_urls)])
     environment = {**desired.environment, "ETCD_NAME": name, "ETCD_INITIAL_CLUSTER": guard}
     return dataclasses.replace(desired, name=name, environment=environment)
 
 
 def present_name(desired: Desired, observed: ObservedHost, member: Member | None) -> str:
-    """The name of a host's member: as listed, or as last configured, or as desired for a new one."""
+    """Return the current name of a host's member: from the member list, else its configuration, else as desired."""
     if member is not None and member.name:
         return member.name
     formed = condition(observed) in ("formed", "lost")
@@ -436,14 +475,20 @@ def present_name(desired: Desired, observed: ObservedHost, member: Member | None
 def kept_names(
     desired_hosts: t.Iterable[Desired], present: t.Mapping[str, str], listed: t.Iterable[str], options: PlanOptions
 ) -> dict[str, str]:
-    """The present names, by host, of the members that must not be renamed in this run.
+    """Return the current names, by host, of the members that must not be renamed in this run.
 
-    ``present`` has the name of each host's member, ``listed`` the names in the member list.
+    A name in etcd_remove_members or etcd_replace_members refers to the member that has the name now. If the name passed
+    to another member in the same run, the next run with the same variables would remove that member. So all renames are
+    postponed if one of them involves such a name.
+
+    :param present: the current name of each host's member.
+    :param listed: the names in the member list.
     """
     renamed = {desired.host: desired.name for desired in desired_hosts if desired.name != present[desired.host]}
     changing = {*renamed.values(), *(present[host] for host in renamed)}
-    # A name that nobody has yet means the host that is to get it. That is safe for a replacement, which needs a host
-    # without its data, but the owner of a name that is to be removed may be gone already.
+    # A name that no member has yet refers to the host that will receive it. That is safe for a replacement, which only
+    # applies to a host without its data. It is not safe for a removal, because the member that had the name may already
+    # be gone.
     in_use = {*listed, *present.values()}
     named = {*options.remove, *(name for name in options.replace if name in in_use)}
     return {host: present[host] for host in renamed} if named & changing else {}

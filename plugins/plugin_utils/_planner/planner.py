@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The planner: desired and observed state → turns, or refusals.
+"""Compute the turns, or the refusals, for one cluster from its desired and its observed state.
 
 This file composes the stages in the order in which they run. Each stage is a function that reads a frozen
-``ClusterView`` and returns a narrower view, steps or messages. A stage that cannot go on raises ``PlanRefused``. Every
-path ends in ``finish_plan``, which checks the starts of servers in a ``Draft`` and returns the ``Plan``.
+``ClusterView`` and returns a narrower view, steps or messages. A stage that cannot continue raises ``PlanRefused``.
+Every path ends in ``finish_plan``, which checks the starts of servers in a ``Draft`` and returns the ``Plan``.
 
-Pure: there is no I/O, no clock and no randomness, so the same input gives the same plan. The guide on plans explains
-what each rule protects against.
+The planner does no I/O and uses neither a clock nor randomness, so the same input gives the same plan. ``docs/plan.md``
+explains what each rule protects against.
 """
 
 from __future__ import annotations
@@ -128,7 +128,7 @@ def plan(
 
 
 def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
-    """Plan the way from the observed cluster to the desired cluster."""
+    """Plan the changes that bring the observed cluster to its desired state, by a bootstrap or cold start if needed."""
     messages = [*earlier_messages, *map(PlanWarning, describe_problems(view.observed, repairs=True))]
     view = ignore_unused_servers(view)
     view = read_member_list(view)

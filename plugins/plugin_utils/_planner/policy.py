@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the security policy of a host would make of a start. Pure."""
+"""Check whether SELinux or fapolicyd on a host would interfere with the start of a server."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ...module_utils._core.model import Desired, ObservedHost
 from .messages import Message, PlanNote
 from .refusals import Refusal
 
-# The SELinux types of programs that systemd runs as services; also *_exec_t, which policies give to those of services.
-# It runs others, such as etc_t and lib_t, with its own rights, which are not enough for etcd's data.
+# The SELinux types of binaries that systemd runs as services, in addition to the *_exec_t types that policies define
+# for services. systemd runs other types, such as etc_t and lib_t, in its own domain, which may not access etcd's data.
 _PROGRAMS = ("bin_t", "usr_t")
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks that come before any step is planned: named members, host names, paths, data, and visibility. Pure."""
+"""Run the checks that come before any step is planned: named members, host names, paths, data and server access."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from .view import ClusterView
 
 
 def check_named_members(view: ClusterView) -> t.Iterator[Message]:
-    """Check the names in etcd_replace_members and etcd_remove_members."""
+    """Refuse names in etcd_replace_members that are unknown or also in etcd_remove_members.
+
+    Warn if the host of a member that is to be replaced is absent.
+    """
     names = {desired.name for desired in view.desired} | {missing.name for missing in view.absent}
     for missing in view.absent:
         if missing.name in view.options.replace:
@@ -48,7 +51,7 @@ def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def check_paths(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse paths that root relies on but cannot take over, and warn of a WAL next to files of other users."""
+    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files."""
     for desired in view.desired:
         if desired.name in view.options.remove:
             continue
@@ -123,7 +126,7 @@ def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
 
 
 def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
-    """Refuse to adopt a member that does not serve, because its data does not tell how it was run."""
+    """Return the refusal for an unmanaged member that is not healthy. Its data does not show how it was configured."""
     if observed.local is not None and observed.local.may_be_healthy:
         problem = observed.local.problem.rstrip(".")
         return Refusal.of("members-not-observable/certificates", desired.host, problem=problem)

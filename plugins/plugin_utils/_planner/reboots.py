@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which machines reboot, and in which order: one of each cluster at a time, all clusters side by side. Pure.
+"""Decide which machines reboot, and in which order: one machine of each cluster at a time, and clusters in parallel.
 
-Unlike other plans, this one is for all clusters of a run at once, since they may share machines.
+Unlike other plans, the reboot plan covers all clusters of a run, because they may share machines.
 
-The controller would end the run. It comes last, for the tasks that the user has for each machine, and somebody reboots
-it afterwards.
+Rebooting the controller would end the run. The controller therefore comes last and only runs the user's per-machine
+tasks, and the user reboots it afterwards.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ ALL = "all"
 
 @dataclasses.dataclass(frozen=True)
 class Group:
-    """Hosts of which one machine may be away at a time: a cluster, or the DNS servers of all clusters."""
+    """Hosts of which only one machine may be down at a time: a cluster, or the DNS servers of all clusters."""
 
     title: str
     allow_downtime: bool = False
@@ -34,9 +34,12 @@ class Group:
 
 @dataclasses.dataclass(frozen=True)
 class Place:
-    """A host of the inventory. ``machine`` is equal for those on the same machine, and ``groups`` are what it is in.
+    """A host of the inventory, as the reboot plan sees it.
 
-    ``by_hand`` is the command by which somebody on the machine reboots it, set only for the controller.
+    :ivar name: the name of the host's member.
+    :ivar machine: an identifier that is equal for hosts on the same machine.
+    :ivar groups: the groups that the host belongs to.
+    :ivar by_hand: the command with which the user reboots the machine. It is only set for the controller.
     """
 
     host: str
@@ -48,19 +51,25 @@ class Place:
 
     @property
     def has_member(self) -> bool:
-        """Whether it is to have one: what a mere DNS server observes belongs to another host of the inventory."""
+        """Whether the host belongs to a cluster.
+
+        If the host is only a DNS server, any member that it observes belongs to another host of the inventory.
+        """
         return any(group.is_cluster for group in self.groups)
 
     @property
     def is_down(self) -> bool:
-        """Whether it has a member that is not healthy. Its data may be missing, as after an earlier reboot."""
+        """Whether the host has a member that is not healthy.
+
+        The member's data may be missing after an earlier reboot.
+        """
         local, files = self.observed.local, self.observed.files
         has_formed = self.observed.data.initialised or (files.environment is not None and files.bootstrap is None)
         return has_formed and not (local is not None and local.may_be_healthy)
 
     @property
     def leads(self) -> bool:
-        """Whether its member leads others."""
+        """Whether the host's member is the leader of a cluster with several members."""
         local = self.observed.local
         status = local.status if local is not None else None
         return bool(status and status.leader_id == status.member_id and local and len(local.members or ()) > 1)
@@ -68,11 +77,14 @@ class Place:
 
 @dataclasses.dataclass(frozen=True)
 class Reboot:
-    """What one host does. ``together`` are the hosts on its machine, of which the first one reboots it. ``stays``: it
-    does not reboot, and only gets the user's tasks.
+    """What one host does in a rolling reboot.
 
-    ``after`` are the hosts whose machines must be back first. ``peers`` are the client URLs of other members, and
-    ``transfer_to`` the names of those that should take over leadership.
+    :ivar together: the hosts on the same machine. The first of these hosts reboots the machine.
+    :ivar after: the hosts whose machines must be back first.
+    :ivar boot_id: the machine's boot ID before the reboot.
+    :ivar peers: the client URLs of the other members.
+    :ivar transfer_to: the names of the members that should take over leadership.
+    :ivar stays: whether the machine does not reboot, and only runs the user's tasks.
     """
 
     turn: int
@@ -87,7 +99,13 @@ class Reboot:
 
 @dataclasses.dataclass(frozen=True)
 class Reboots:
-    """``refused`` has the reasons, by host, why nothing is changed in a cluster. ``turns`` is how many there are."""
+    """The reboot plan for all clusters of a run.
+
+    :ivar steps: what each host does, by host.
+    :ivar text: the plan, formatted for the terminal.
+    :ivar refused: the reasons why nothing is changed in a host's cluster, by host.
+    :ivar turns: the number of turns.
+    """
 
     steps: dict[str, Reboot]
     text: str
@@ -97,7 +115,7 @@ class Reboots:
 
 @dataclasses.dataclass(frozen=True, eq=False)
 class _Machine:
-    """The places on a machine, and why it reboots; empty if it does not."""
+    """The hosts on one machine, and why the machine reboots. The reason is empty if the machine does not reboot."""
 
     places: tuple[Place, ...]
     reason: str
@@ -108,29 +126,40 @@ class _Machine:
 
     @property
     def is_away(self) -> bool:
-        """Whether a member was stopped for a reboot of the machine that is yet to come."""
+        """Whether a member is drained for a reboot of the machine that has not happened yet."""
         return any(place.observed.service.away and place.observed.process is None for place in self.places)
 
     @property
     def by_hand(self) -> str:
+        """The command with which the user reboots the controller; empty for any other machine."""
         return next((place.by_hand for place in self.places if place.by_hand), "")
 
     @property
     def rank(self) -> int:
-        """Others wait for a machine whose member is down, so it comes first. Leaders and the controller are last."""
+        """The sort key for the reboot order.
+
+        A machine whose member is down comes first, because the other machines would wait for it. Followers come next,
+        then leaders, and then the controller.
+        """
         is_down = any(place.is_down for place in self.places)
         return 3 if self.by_hand else 0 if is_down else 1 + any(place.leads for place in self.places)
 
     @property
     def acting(self) -> tuple[Place, ...]:
-        """Those that stop their members. A DNS server may be on the machine of a member under another name."""
+        """The hosts that drain their members, or all hosts if the machine has no member.
+
+        A DNS server may be on a member's machine under another inventory name.
+        """
         return tuple(place for place in self.places if place.has_member) or self.places
 
 
 def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *, with_tasks: bool = False) -> Reboots:
-    """``selected`` are names of hosts or members, or ``all``. Without any, machines reboot that need it.
+    """Return the plan for a rolling reboot of the hosts' machines.
 
-    ``with_tasks``: the user has tasks for each machine.
+    Refusals are part of the result and are not raised.
+
+    :param selected: names of hosts or members, or ``all``. Without names, the machines that need a reboot are selected.
+    :param with_tasks: whether the user has tasks to run for each machine.
     """
     on_machines: dict[str, list[Place]] = {}
     for place in places:
@@ -140,7 +169,7 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
     groups = dict.fromkeys(group for place in places for group in place.groups)
     refused: dict[Group, PlanRefused] = {}
     while True:
-        # What one cluster cannot spare does not reboot for the others on the machine, either.
+        # If one cluster refuses a machine, the machine does not reboot for the other clusters on it either.
         order = [machine for machine in order if not machine.groups & refused.keys()]
         found = {group: _refusal(group, order, places, with_tasks) for group in groups if group not in refused}
         if not any(found.values()):
@@ -164,7 +193,10 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
 
 
 def _reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
-    """Why a machine reboots. One is always finished for which another run has stopped a member."""
+    """Return why the machine with these hosts reboots, or an empty string if it does not reboot.
+
+    A machine whose member another run has drained always reboots, even if it is not selected.
+    """
     reasons = list(on_it[0].observed.system.reboot)
     if any(place.observed.service.away and place.observed.process is None for place in on_it):
         return "; ".join([*reasons, "its member is stopped for it already"])
@@ -177,7 +209,7 @@ def _reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
 def _refusal(
     group: Group, order: t.Sequence[_Machine], places: t.Sequence[Place], with_tasks: bool
 ) -> PlanRefused | None:
-    """Why the machines of a group cannot reboot in this order; ``None`` if they can."""
+    """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can."""
     refusals = Refusals(headline=f"{group.title}: nothing was changed")
     machines = [machine for machine in order if group in machine.groups]
     controller = next((machine for machine in machines if machine.by_hand), None)
@@ -202,7 +234,10 @@ def _refusal(
 
 
 def _by_hand(controller: _Machine, places: t.Sequence[Place]) -> str:
-    """The command by which somebody reboots the controller. No gate ever lets a member of two go."""
+    """Return the command with which the user reboots the controller.
+
+    In a cluster of two members, the quorum gate never passes, so the command is a plain ``reboot``.
+    """
     for group in controller.groups:
         members = _members(place for place in places if group in place.groups)
         if group.is_cluster and len(members) == 2:
@@ -211,6 +246,7 @@ def _by_hand(controller: _Machine, places: t.Sequence[Place]) -> str:
 
 
 def _refuse_shared(machine: _Machine, group: Group, refusals: Refusals) -> None:
+    """Add a refusal if the machine also runs an etcd server outside this run, unless downtime is allowed."""
     processes = [place.observed.process for place in machine.places if place.has_member]
     known = {process.pid for process in processes if process is not None}
     others = [
@@ -223,8 +259,9 @@ def _refuse_shared(machine: _Machine, group: Group, refusals: Refusals) -> None:
 
 
 def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequence[Place], refusals: Refusals) -> None:
-    """Refuse a reboot that the cluster cannot spare. Members on hosts that were not observed count as healthy: the
-    module asks them.
+    """Add refusals for reboots that would endanger the cluster's quorum, or if the hosts are in several clusters.
+
+    Members on hosts that were not observed count as healthy here. The module checks them just before each reboot.
     """
     clusters: dict[str, dict[str, str]] = {}
     for place in own:
@@ -240,7 +277,7 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
         if machines and len(formed) > 1 and all(place.is_down for place in formed) and not group.allow_downtime:
             refusals.add("no-healthy-member/reboot", group.title)
         return
-    # A member whose data is missing is known by its name.
+    # A member whose data is missing is matched by its name.
     names = {member.name: member.id for member in members}
     ids = {place.host: place.observed.data.member_id or names.get(place.name, "") for place in own}
     down = {ids[place.host] for place in own if place.is_down}
@@ -263,10 +300,12 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
 
 
 def _members(own: t.Iterable[Place]) -> tuple[Member, ...]:
+    """Return the members that the servers on these hosts list, if these servers have a quorum."""
     return listed_members((place.observed for place in own), with_quorum=True)
 
 
 def _step(place: Place, machine: _Machine, turns: t.Mapping[_Machine, int], places: t.Sequence[Place]) -> Reboot:
+    """Return a host's part of a reboot: its turn, the hosts to wait for, and the possible new leaders."""
     turn = turns[machine]
     before = [other for other in turns if other.groups & machine.groups and turns[other] < turn]
     later = {other.observed.data.member_id for each, number in turns.items() if number > turn for other in each.places}
@@ -292,6 +331,7 @@ def _text(
     selected: t.Collection[str],
     controller: _Machine | None,
 ) -> str:
+    """Format the reboot plan of one group for the terminal."""
     own = [machine for machine in machines if group in machine.groups]
     going = sorted((machine for machine in own if machine in turns), key=lambda machine: turns[machine])
     number = len({*going, *(machine for machine in own if machine is controller)})

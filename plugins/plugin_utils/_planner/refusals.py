@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reasons not to plan, collected so that all are reported at once. Their texts are in ``refusals.yml``. Pure."""
+"""Define refusals, and collect them so that all are reported at once. Their texts are in ``refusals.yml``."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from .._desired.errors import filled
 
 @functools.lru_cache(maxsize=None)
 def texts() -> dict[str, dict[str, t.Any]]:
-    """What is written about each code, as in ``refusals.yml``."""
+    """Return the entries of ``refusals.yml`` by refusal code."""
     sections = yaml.safe_load(t.cast("bytes", pkgutil.get_data(__package__ or "", "refusals.yml")))
     return {code: entry for section in sections.values() for code, entry in section.items()}
 
 
 @dataclasses.dataclass(frozen=True)
 class Refusal:
-    """A reason not to plan. ``code`` is stable and documented; ``subject`` is a host, a member or a cluster."""
+    """A failed preflight check. ``code`` is stable and documented; ``subject`` is a host, a member or a cluster."""
 
     code: str
     subject: str
@@ -36,13 +36,16 @@ class Refusal:
 
     @classmethod
     def of(cls, code: str, subject: str, **values: object) -> Refusal:
-        """The refusal with its texts, filled in. ``code`` may have a case: ``CODE/CASE``."""
+        """Build a refusal from its reason and remedy in ``refusals.yml``, with ``values`` filled into the placeholders.
+
+        :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases.
+        """
         reason, remedy = filled(texts(), code, "reason", "remedy", subject=subject, **values)
         return cls(code.partition("/")[0], subject, reason, remedy)
 
 
 class PlanRefused(Refused):
-    """No plan was made. ``details["refusals"]`` has the reasons as data; the text lists them."""
+    """The exception for a refused plan. Its text lists the refusals, and ``details["refusals"]`` has them as data."""
 
     def __init__(self, headline: str, refusals: t.Sequence[Refusal]) -> None:
         remedies = dict.fromkeys(refusal.remedy for refusal in refusals if refusal.remedy)
@@ -60,17 +63,21 @@ class PlanRefused(Refused):
 
 
 class Refusals:
-    """The refusals of one cluster, or below another headline, to be raised at once."""
+    """A collector of refusals, which raises them together as one ``PlanRefused``.
+
+    The headline names the cluster, unless another ``headline`` is given.
+    """
 
     def __init__(self, cluster: str = "", *, again: bool = False, headline: str = "") -> None:
         self._headline = headline or refusal_headline(cluster, again=again)
         self._found: dict[Refusal, None] = {}
 
     def add(self, code: str, subject: str, **values: object) -> None:
+        """Collect a refusal without raising it. The arguments are the same as for ``Refusal.of``."""
         self.extend([Refusal.of(code, subject, **values)])
 
     def refuse(self, code: str, subject: str, **values: object) -> None:
-        """:raises PlanRefused: with this refusal and all before."""
+        """Add a refusal, and raise ``PlanRefused`` with all refusals collected so far."""
         self.add(code, subject, **values)
         self.raise_if_any()
 
@@ -81,11 +88,11 @@ class Refusals:
         return any(refusal.subject == subject for refusal in self._found)
 
     def raise_if_any(self) -> None:
-        """:raises PlanRefused: with all refusals so far."""
+        """Raise ``PlanRefused`` with the collected refusals, if there are any."""
         if self._found:
             raise PlanRefused(self._headline, tuple(self._found))
 
 
 def refusal_headline(cluster: str, *, again: bool) -> str:
-    """The headline of a refusal."""
+    """Return the line above a cluster's refusals. With ``again``, it says that nothing *more* was changed."""
     return f"cluster {cluster}: nothing {'more ' if again else ''}was changed"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Remove the members that etcd_remove_members names. Pure."""
+"""Plan the removal of the members that etcd_remove_members names."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .view import ClusterView
 
 
 def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired]]:
-    """Return the view without the hosts that etcd_remove_members names, and these hosts."""
+    """Return the view without the hosts that etcd_remove_members names, and the list of these hosts."""
     leaving = [
         desired
         for desired in view.desired

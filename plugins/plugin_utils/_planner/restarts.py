@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan a rolling restart: one member at a time, and only while the cluster keeps its quorum. Pure."""
+"""Plan a rolling restart: one member at a time, and only while the cluster keeps its quorum."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the restore of a whole cluster from a snapshot. Pure."""
+"""Plan the restore of a whole cluster from a snapshot."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .plan import RESTORE, Step, Turn, decommissioned
 from .refusals import Refusal
 from .view import ClusterView
 
-# No cluster writes faster than this for long, so the revisions of a restored cluster are higher than all before.
+# No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
 _REVISIONS_PER_SECOND = 100_000
 _MIN_REVISION_BUMP = 1_000_000_000
 
@@ -169,7 +169,7 @@ def _compute_revision_bump(view: ClusterView) -> int:
 
 
 def _find_preceding_id(view: ClusterView) -> str:
-    """Return the ID that the ID of the restored cluster has to follow."""
+    """Return the latest known cluster ID, which the ID of the restored cluster has to follow."""
     restored_ids = view.options.source.former_ids
     if view.options.datacenter:
         return find_latest_id(view.observed.values(), restored_ids)
@@ -198,7 +198,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
             "the former cluster, and a server that is still running there may accept writes, which are lost. Once "
             f"it is back, run quorum.etcd.site with {option}, which stops it and lets it join"
         )
-        if view.options.source.kind in ("file", "moment"):  # members take turns with snapshots
+        if view.options.source.kind in ("file", "moment"):  # any member may have taken the latest snapshot
             yield PlanWarning(f"whether {', '.join(host.host for host in view.absent)} has a later backup is not known")
 
 
@@ -216,7 +216,7 @@ def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def _refuse_lost_revisions(view: ClusterView) -> Refusal:
-    """Refuse to replace the data of a cluster that serves, and say how many revisions would be lost."""
+    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost."""
     source, voters = view.options.source, view.healthy_voters()
     revision = max(status.revision for _desired, status in voters)
     is_known = 0 < source.revision <= revision

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Tell apart clusters that serve with the same cluster ID. Pure.
+"""Distinguish separate clusters that run with the same cluster ID.
 
 ``etcdutl snapshot restore`` without options gives every host the same cluster ID and the same member ID, and so does
 the default configuration of a package. ``--force-new-cluster`` keeps both IDs. Only the member lists show that such
-servers have nothing to do with each other.
+servers are in separate clusters.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _Entry = t.Tuple[str, t.FrozenSet[str]]
 
 
 class _View(t.NamedTuple):
-    """What a server with a quorum says about its cluster."""
+    """What a server with a quorum reports about its cluster. ``own`` is the server's entry in the member list."""
 
     cluster_id: str
     own: _Entry | None
@@ -66,6 +66,7 @@ def label_clusters(observed: t.Mapping[str, ObservedHost]) -> dict[str, str]:
 
 
 def _view_of(observed: ObservedHost) -> _View | None:
+    """Return what a host's server reports about its cluster, or ``None`` if the server is down or has no quorum."""
     local = observed.local
     if local is None or local.status is None or local.members is None:
         return None

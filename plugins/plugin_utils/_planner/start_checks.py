@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that a server can start on its host: mounts, files, security policy, quota and ports. Pure."""
+"""Check that a server can start on its host: mounts, files, security policy, quota and ports."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ from .view import ClusterView
 
 
 def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
-    """Check a step that starts a server.
+    """Yield the refusals, warnings and notes for a step that starts a server.
+
+    The checks cover mounts, files of other tools, SELinux, drop-ins, the installed version, the quota, and listen
+    addresses.
 
     :param is_essential: whether the plan fails without this server. If not, a port or address that is unavailable is
         only a warning.
@@ -133,9 +136,10 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Ref
 
 
 def _name_user_settings(host_or_port: str, desired: Desired) -> str:
-    """Name the settings that listen on an address or port; return an empty string if role variables have set it.
+    """Return a phrase that names the ``etcd_settings`` which listen on an address or port.
 
-    The role variables set one address for both clients and peers, and one port for each.
+    The phrase is empty if role variables have set the address or port. These variables set one address for both clients
+    and peers, and one port for each.
     """
     names = settings_with(host_or_port, desired.environment)
     own = {"listen-client-urls", "listen-peer-urls"} & {*names}

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan a switchover: the standby data center takes over from the data center that serves. Pure.
+"""Plan a switchover: the standby data center takes over from the primary data center.
 
-The view has the members as they are desired afterwards. The next plan makes standbys of the old voters.
+The view has the members as they are desired afterwards. The next plan turns the old voters into standbys.
 """
 
 from __future__ import annotations

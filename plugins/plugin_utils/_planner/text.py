@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Format plans for the terminal. Pure."""
+"""Format plans for the terminal."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def plan_text(plan: Plan, warnings: t.Sequence[str] = (), *, diff: bool = False)
 
 
 def step_text(step: Step) -> str:
-    """Say what a host does, and why."""
+    """Format a step as "action (reason)", or as the reason alone if the reason starts with the action's label."""
     label = _ACTION_LABELS.get(step.action, step.action)
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Upgrades over several minor versions: the release of each step, and a plan for each. Pure.
+"""Plan upgrades over several minor versions: choose the release of each step, and make a plan for each step.
 
-A run takes one step, observes all members again, and plans for the rest. The plans of later steps are forecasts: they
-show what is going to happen, and refuse it before the first step.
+A run takes one step, observes all members again, and plans the rest. The plans of later steps are forecasts: they show
+what is going to happen, and allow the run to refuse it before the first step.
 """
 
 from __future__ import annotations
@@ -36,10 +36,12 @@ _NUMBERS = {2: "two", 3: "three", 4: "four", 5: "five"}
 
 
 def versions_on_the_way(oldest: Version, desired: Version, through: t.Iterable[Version] = ()) -> tuple[Version, ...]:
-    """The versions that a cluster runs before the desired one, without the present one: a release of each minor version
-    in between, and of the present one if it is too old for the next.
+    """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
 
-    These are the newest known releases, or those to go ``through``.
+    The result has a release of each minor version in between. It also has a newer release of the current minor version
+    if ``oldest`` is too old for the next minor version.
+
+    :param through: releases to use instead of the newest known release of their minor version.
     """
     newest = {release[:2]: release for release in (*map(Version.parse, RELEASES), *sorted(through))}
     versions = [oldest]
@@ -60,9 +62,10 @@ def plan_steps(
     options: PlanOptions,
     rename: t.Callable[[Desired, str], Desired],
 ) -> Plan:
-    """The plan for the first of these steps, with forecasts for the others. Each has the members as desired then.
+    """Return the plan for the first step of an upgrade, with forecasts of the later steps in ``Plan.later``.
 
-    :raises PlanRefused: with the reasons to refuse any of the steps.
+    :param steps: the desired members at each step. With a single step, the result is an ordinary plan.
+    :raises PlanRefused: any of the steps is refused.
     """
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
@@ -94,11 +97,12 @@ def plan_steps(
 
 
 def _version_of(desired_hosts: t.Iterable[Desired]) -> str:
+    """Return the highest desired version of these members."""
     return str(max(Version.parse(desired.version) for desired in desired_hosts))
 
 
 def _with_title(step_plan: Plan, note: str) -> Plan:
-    """The plan with this note in its first line, and with the others below."""
+    """Return the plan with ``note`` as the only note in its first line. Its other notes become warnings below."""
     return dataclasses.replace(step_plan, notes=(note,), warnings=(*step_plan.notes, *step_plan.warnings))
 
 
@@ -108,7 +112,10 @@ def _missing_members(
     absent: t.Sequence[AbsentHost],
     options: PlanOptions,
 ) -> t.Iterator[Refusal]:
-    """Members that this run does not upgrade: etcd would keep the cluster's version, and the second step would fail."""
+    """Yield a refusal for each listed member that this run cannot upgrade.
+
+    Such a member would keep the cluster version from advancing, and the second step would fail.
+    """
     why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
     away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}
     why.update({desired.name: "its machine is about to reboot" for desired in desired_hosts if desired.host in away})
@@ -124,14 +131,17 @@ def _missing_members(
 
 
 def _changes_servers(turn: Turn) -> bool:
-    """Whether a turn is more than the backup with which a run ends: the next step begins with one."""
+    """Return whether a turn does anything other than a backup.
+
+    An intermediate step needs no final backup, because the next step begins with a backup.
+    """
     return any(step.action != BACKUP for step in turn.steps)
 
 
 def _after_snapshot(
     step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
 ) -> Plan:
-    """The plan with a snapshot in its first turn, if members are upgraded and there is a quorum to take it from."""
+    """Return the plan with a backup as its new first turn, if it upgrades members and the cluster has a quorum."""
     versions = [(observed[desired.host].version, Version.parse(desired.version)) for desired in desired_hosts]
     is_upgrade = any(before is not None and before < after for before, after in versions)
     if not is_upgrade or not listed_members(observed.values(), with_quorum=True):
@@ -144,7 +154,7 @@ def _after_snapshot(
 
 
 def _forecast(desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> dict[str, ObservedHost]:
-    """The hosts as they are once all of these members run as desired."""
+    """Return the observations, by host, that are expected once all these members are healthy and run as desired."""
     ids = {desired.host: observed[desired.host].data.member_id or desired.host for desired in desired_hosts}
     members = tuple(
         Member(ids[desired.host], desired.name, desired.peer_urls, desired.client_urls) for desired in desired_hosts
@@ -176,7 +186,7 @@ def _forecast(desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, Obser
                 cluster_id=cluster,
                 problem="",
                 unused=False,
-                # A raft snapshot will cover what harms no server.
+                # The previous step's raft snapshot covers these entries. Other v2 data stays, and can still be refused.
                 v2_index=0,
                 v2_reads=False,
                 promotion_index=0,

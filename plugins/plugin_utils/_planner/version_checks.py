@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Apply the rules of ``versions.py`` to the members of a cluster. Pure."""
+"""Apply the rules of ``versions.py`` to the members of a cluster."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def forgets_promotions(view: ClusterView) -> bool:
 def check_version_changes(
     view: ClusterView, hosts: t.Sequence[Desired], *, has_quorum: bool
 ) -> tuple[dict[str, VersionPath], list[Message]]:
-    """Return what each allowed change of version needs, by host, and refusals for the other changes."""
+    """Return what each allowed version change requires, by host, and the notes and refusals for these hosts."""
     agreed = find_agreed_versions(view)
     paths: dict[str, VersionPath] = {}
     messages: list[Message] = []
@@ -100,7 +100,10 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
 
 
 def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
-    """Warn if members are removed, or may be in a switchover, while a release with the bug runs."""
+    """Warn if a member runs a release that may fail to restart after a member removal, and a removal is possible.
+
+    A removal is possible if the run removes or replaces members, or if the cluster has data centers for a switchover.
+    """
     hosts = hosts_that_fail_after_removal(view.observed)
     if hosts and (view.options.datacenter or view.options.remove or view.options.replace):
         yield PlanWarning(

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Upgrades and downgrades: which version may follow which, and what a server needs on the way.
+"""Define which etcd version may follow which, and what a server needs before an upgrade or a downgrade.
 
-Pure. The guide on upgrades explains etcd's own rules.
+``docs/upgrades.md`` explains etcd's own rules.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from .._desired.member import ACCEPTS_NEWER_DATA
 # The oldest release that may be upgraded to each minor version.
 VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
 
-# Older releases store a promotion in only one of their two stores and forget it: there, members join as voters.
+# Older releases record a promotion in only one of their two stores and forget it, so members join them as voters.
 PROMOTES = Version(3, 5, 20)
 
 # Earlier releases of 3.6 may not start once a member that was promoted has been removed (etcd-io/etcd issue 20340).
@@ -27,10 +27,10 @@ REPLAYS_REMOVALS = Version(3, 6, 4)
 
 # The first minor version whose downgrade is enabled by a request.
 DOWNGRADES = (3, 6)
-# Minor versions that cannot read everything that their predecessor writes to the log.
+# The first minor versions that cannot read v2 keys, and v2 requests in the WAL.
 FORGETS_V2_KEYS, FORGETS_V2_REQUESTS = (3, 6), (3, 7)
 
-# The cluster version that etcd reports until its members have agreed on one.
+# The cluster version that etcd reports until its members have agreed on a version.
 UNDECIDED = (3, 0)
 
 # In place of a minor version: cancel the downgrade.
@@ -47,10 +47,12 @@ class AgreedVersions:
 
 @dataclasses.dataclass(frozen=True)
 class VersionPath:
-    """What a change of version needs, or why it is refused: the ``code`` of the refusal, and its ``values``.
+    """What a version change requires, or why the change is refused.
 
-    ``downgrade`` is the minor version for which the cluster's downgrade must be enabled. ``snapshot`` is the raft
-    index that a snapshot of the previous release must cover, 0 if none is needed.
+    :ivar code: the code of the refusal; empty if the change is allowed.
+    :ivar values: the values for the refusal's placeholders.
+    :ivar downgrade: the minor version for which the cluster's downgrade must be enabled.
+    :ivar snapshot: the raft index that a snapshot of the previous release must cover; 0 if no snapshot is needed.
     """
 
     code: str = ""
@@ -60,7 +62,7 @@ class VersionPath:
 
 
 def restart_reason(desired: Desired, observed: ObservedHost) -> str:
-    """Why a server that differs from the desired one restarts, to be read after the name of its host."""
+    """Return why a server restarts, as a phrase to follow its host name: an upgrade, a downgrade or other settings."""
     before, after = observed.version, Version.parse(desired.version)
     if before is None or before == after:
         return "runs with different settings"
@@ -70,7 +72,7 @@ def restart_reason(desired: Desired, observed: ObservedHost) -> str:
 def version_path(
     before: Version, after: Version, agreed: AgreedVersions, data: ObservedData, *, allow_downgrade: bool = False
 ) -> VersionPath:
-    """Work out how a server with this data gets from one version to another in one step."""
+    """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code."""
     if before[:2] == after[:2]:
         return VersionPath()
     if after[0] != before[0] or after[1] > before[1] + 1:
@@ -84,6 +86,7 @@ def version_path(
 
 
 def _down(before: Version, after: Version, agreed: AgreedVersions, *, allow_downgrade: bool) -> VersionPath:
+    """Return what a downgrade to an older minor version requires, or the code of its refusal."""
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:
         return VersionPath()  # an unfinished upgrade may be reverted
@@ -99,6 +102,7 @@ def _down(before: Version, after: Version, agreed: AgreedVersions, *, allow_down
 
 
 def _up(after: Version, data: ObservedData) -> VersionPath:
+    """Return whether an upgrade needs a raft snapshot first, or the code of its refusal because of v2 data."""
     if after[:2] < FORGETS_V2_KEYS:
         return VersionPath()
     if data.v2_index is None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The frozen view of one cluster that every function of the planner reads. Pure."""
+"""Define the frozen view of one cluster that every function of the planner reads."""
 
 from __future__ import annotations
 

@@ -212,7 +212,7 @@ def outcome(cluster: str, step: Step, result: Result) -> str:
         return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
     lines = []
     if step.action in ("provide", RESTORE_KEYS) and snapshot:
-        proof = snapshot["problem"] or "the same content as the members then"
+        proof = snapshot["problem"] or "the same content as the members at that time"
         lines.append(f"revision {snapshot['revision']:,} of {moment_text(snapshot['time'])}, {proof}")
     if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
@@ -234,7 +234,7 @@ def setback(plan: HostPlan, step: Step, result: Result) -> str:
         end = f"before any server was changed: the cluster stays at {before}"
     elif result.get("rolled_back"):
         end = f"on {step.host}, which runs as before: the cluster stays at {before}"
-    return f"cluster {plan.cluster}: the step to {after} has failed {end}. Run again to go on from there"
+    return f"cluster {plan.cluster}: the step to {after} has failed {end}. Run again to continue from there"
 
 
 def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generator[Call, Result, Result]:

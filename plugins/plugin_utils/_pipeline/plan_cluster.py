@@ -113,7 +113,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     """
     if rounds and run.operation == FAILOVER:  # the lost hosts may be unreachable, so a later run handles them
         return ClusterPlan(
-            f"cluster {name}: quorum.etcd.site lets the lost data center stand by, once it is back", {}, {}
+            f"cluster {name}: once the lost data center is back, quorum.etcd.site makes it the standby", {}, {}
         )
     operation = CONVERGE if rounds else run.operation  # a restore continues as a convergence
     fails_over = operation == FAILOVER
@@ -190,7 +190,7 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     if secured.unfinished and not is_complete(cluster):
         notes.append("connections between members are changed once every member is available")
     if install_only:
-        notes.append("with --tags install the run only installs releases and takes no turn")
+        notes.append("with --tags install the run only installs releases and changes no server")
     if "https" in specs[0].connections.clients and not run.check_mode:
         notes += keep_operator_files(directory, cluster, desired, now)
     at_once = is_at_once(run.variables, throttle=run.throttle)
@@ -293,7 +293,7 @@ def refuse_others(cluster: Cluster, run: Run) -> None:
         return
     hosts = ",".join(known.host for known in selected if known.cluster == cluster.name)
     subject = "etcd_allow_data_loss" if spec.allow_data_loss else "etcd_restore"
-    problem = f"this is for one cluster, and the run would restore {', '.join(names)}."
+    problem = f"this applies to a single cluster, but the run would restore {', '.join(names)}."
     refuse(cluster, [ValidationError(subject, problem, f"To restore only {cluster.name}, add --limit {hosts}.")])
 
 
@@ -301,8 +301,8 @@ def refuse_empty_keys(cluster: Cluster) -> None:
     """Raise ``InvalidInput`` if ``etcd_restore_keys`` is an empty list or has an empty prefix."""
     prefixes = cluster.specs[0].restore_keys
     if prefixes is not None and not (prefixes and all(prefixes)):
-        remedy = "Name what the keys begin with, such as /app/. To restore everything, leave it out."
-        refuse(cluster, [ValidationError("etcd_restore_keys", "is empty, and every key begins so.", remedy)])
+        remedy = "Set it to a key prefix, such as /app/. To restore everything, leave it out."
+        refuse(cluster, [ValidationError("etcd_restore_keys", "is empty, which would match every key.", remedy)])
 
 
 def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
@@ -316,7 +316,7 @@ def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
             if other is not None and namesake.name in getattr(spec, field) and namesake.name in getattr(other, field):
                 problem = f"{namesake.name} is a member of the clusters {cluster.name} and {namesake.cluster}."
                 members = ",".join(member.host for member in cluster.specs)
-                remedy = f"To name only the one of {cluster.name}, add --limit {members}."
+                remedy = f"To select only the member of {cluster.name}, add --limit {members}."
                 refuse(cluster, [ValidationError(variable, problem, remedy)])
 
 

@@ -229,7 +229,7 @@ def _with_owner(
 def _stored(when: str | None, passing: str, now: float) -> Source:
     """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``."""
     if when is None:
-        return Source("restic", "the newest snapshot and log in the restic repository", passing, time=now)
+        return Source("restic", "the newest snapshot and WAL archive in the restic repository", passing, time=now)
     moment = _moment_in(when)
     if moment is None:
         raise fatal("etcd_restore/time", when=when)
@@ -371,7 +371,7 @@ def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, no
     lowest, highest = backup.revisions
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
     parts = (moment_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
-    text = ", ".join([*filter(None, parts), f"from the log on {host}"])
+    text = ", ".join([*filter(None, parts), f"from the WAL archive on {host}"])
     directory = os.path.dirname(backup.path)
     return Source(
         "moment", text, passing, host, directory, moment, lowest, backup.version, moment=moment, size=backup.size
@@ -409,7 +409,7 @@ def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: s
     current = {host: data for host, data in data_by_host.items() if not _is_outdated(data, data_by_host.values())}
     candidates = _of_last_restore(current)
     host, data = max(candidates.items(), key=lambda item: (item[1].last_term, item[1].last_index or 0))
-    text = f"the data that is left on {host} (term {data.last_term}, index {data.last_index:,})"
+    text = f"the surviving data on {host} (term {data.last_term}, index {data.last_index:,})"
     remembered = cluster.ids if not set(data.ids).isdisjoint(cluster.ids) else ()
     former_ids = known_ids([*data.ids, *remembered])
     source = Source("data", text, passing, host, data.path, now, size=observed[host].db_size, former_ids=former_ids)

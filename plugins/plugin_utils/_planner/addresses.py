@@ -51,12 +51,12 @@ def _temporary(desired: Desired, system: ObservedSystem, *, refused: bool) -> t.
         lasting = [other for other in system.addresses if ":" in other and other not in system.temporary]
         yield (
             f"{desired.host} serves at {address}, a temporary address, which expires within days (privacy extensions "
-            f"of IPv6): set its etcd_address to {' or '.join(lasting) or 'another one'} and run"
+            f"of IPv6): set its etcd_address to {' or '.join(lasting) or 'another address'} and run"
         )
     elif system.temporary and refused:
         yield (
             f"{desired.host} connects to other members from temporary addresses (privacy extensions of IPv6), which "
-            "they refuse once its certificate does not have them: if only members have certificates of this authority, "
-            f"set {any_source_setting(desired.version)} to true in etcd_settings; or else, with sysctl, set "
-            "net.ipv6.conf.INTERFACE.use_tempaddr to 0 there, and run ip -6 address flush temporary"
+            "they reject if its certificate lacks these addresses. If only members have certificates from this CA, "
+            f"set {any_source_setting(desired.version)} to true in etcd_settings. Otherwise, use sysctl to set "
+            "net.ipv6.conf.INTERFACE.use_tempaddr to 0 on that host, and run ip -6 address flush temporary"
         )

@@ -28,9 +28,9 @@ from .._desired.variables import CONTAINERS
 _SAME = ("ETCD_CONFIG_FILE", "ETCD_DATA_DIR", "ETCD_WAL_DIR")
 _LOCAL = "http://localhost:1"  # stands in for an unset URL: by default, etcd listens on localhost or not at all
 _MEANINGS = {
-    "Exec": "is not run any more",
-    "Standard": "the journal, and this file ends",
-    NETWORK: "only reach it at the address of the host",
+    "Exec": "is no longer run",
+    "Standard": "the journal; nothing more is written to this file",
+    NETWORK: "can only reach it at the address of the host",
 }
 
 
@@ -49,7 +49,7 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
             continue
         values = running.get(variable), desired.environment.get(variable)
         if in_effect(name, values[0], before) != in_effect(name, values[1], after):
-            wider = " (other machines reach it now)" if _is_opened(variable, *values) else ""
+            wider = " (now reachable from other machines)" if _is_opened(variable, *values) else ""
             changes.append(Change(variable, values[0], None if values[1] is None else f"{values[1]}{wider}"))
     return (*changes, *_lost_surroundings(desired, observed))
 
@@ -83,7 +83,7 @@ def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[C
 
 
 SHARED_NAME_REMEDY = (
-    "Give each member a name of its own (--name or ETCD_NAME) in its present configuration, and restart them one at a "
+    "Give each member a unique name (--name or ETCD_NAME) in its current configuration, and restart them one at a "
     "time. A restart renames a member, and keeps its data and ID."
 )
 
@@ -156,7 +156,7 @@ def _other_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.I
             continue
         remedy = f"Set etcd_address and {port} to match the member list."
         if word == "peer" and set(expected) < set(listed):
-            remedy = f"Leave it one: etcdctl member update {member.id} --peer-urls={','.join(expected)}."
+            remedy = f"Keep only one peer URL: etcdctl member update {member.id} --peer-urls={','.join(expected)}."
         elif set(map(_without_scheme, listed)) <= set(map(_without_scheme, expected)):
             remedy = _tls_remedy(observed)
         elif word == "client" and {*map(host_of, listed)} != {*map(host_of, member.peer_urls)}:

@@ -18,7 +18,7 @@ from .view import ClusterView
 _CONSEQUENCES = {
     NOSPACE: "etcd rejects all writes",
     "CORRUPT": (
-        "etcd rejects all writes, since the member's data differs from the others'. Stop its service and move its data "
+        "etcd rejects all writes, since the member's data differs from its peers. Stop its service and move its data "
         "directory aside, run with -e etcd_replace_members=NAME, and then run etcdctl alarm disarm"
     ),
 }

@@ -58,8 +58,8 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     for desired in view.desired:
         if desired.host in hosts:
             options = {"config_dir": desired.config_dir, "path": directory, "cluster": view.options.cluster}
-            step = Step(desired.host, BACKUP, "takes it", options=options)
-            turns.append(Turn((step,), f"the last backup is not of etcd {'.'.join(map(str, minor))}"))
+            step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
+            turns.append(Turn((step,), f"the last backup was not taken with etcd {'.'.join(map(str, minor))}"))
     return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan
 
 

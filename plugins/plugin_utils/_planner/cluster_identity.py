@@ -78,9 +78,7 @@ def leave_other_clusters(view: ClusterView, hosts: t.Iterable[Desired]) -> tuple
     clusters = _group_by_cluster_id(view, hosts)
     others = {cluster_id: names for cluster_id, names in clusters.items() if cluster_id != view.cluster_id}
     warnings: list[Message] = [
-        PlanWarning(
-            f"{', '.join(names)}: what was only written to the other cluster, {cluster_id}, is moved aside with it"
-        )
+        PlanWarning(f"{', '.join(names)}: writes that exist only in the other cluster, {cluster_id}, are moved aside")
         for cluster_id, names in others.items()
     ]
     return _ignore_answers(view, [host for names in others.values() for host in names]), warnings
@@ -98,7 +96,7 @@ def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]
     if len(kept) != 1:
         return view, []
     split_off = tuple(desired.host for cluster in clusters if cluster != kept[0] for desired in cluster)
-    warning = PlanWarning(f"{', '.join(split_off)}: what was only written there is moved aside with the data")
+    warning = PlanWarning(f"{', '.join(split_off)}: writes that exist only there are moved aside with the data")
     return dataclasses.replace(_ignore_answers(view, split_off), split_off=split_off), [warning]
 
 

@@ -45,7 +45,7 @@ def draft_cold_start(view: ClusterView) -> Draft:
         # The members that have moved wait, because the change of the member list needs a quorum.
         with_data = [desired for desired in with_data if desired.host not in moved]
         messages += [
-            PlanWarning(f"{host} was last known at {', '.join(urls)}, and follows once the cluster has quorum")
+            PlanWarning(f"{host} was last known at {', '.join(urls)}, and is started once the cluster has quorum")
             for host, urls in moved.items()
         ]
         moved = {}
@@ -120,7 +120,7 @@ def _start_together(
     enough = max(needed - len(kept_running) - len(view.absent), 0)
     turns = [
         Turn((*first, *first_starts), "no quorum: all members with data start together", enough),
-        Turn(tuple(rest), "members with new logs follow the others"),
+        Turn(tuple(rest), "members with a nearly empty WAL start after the others"),
     ]
     warnings: list[Message] = [
         PlanWarning(f"{host} runs with different settings, and is restarted once the cluster has quorum")
@@ -142,11 +142,11 @@ def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
         if desired is not newest
     )
     urls = {view.observed[desired.host].data.member_id: list(desired.peer_urls) for desired in voters}
-    reason = "has the newest log, and connects the members"
+    reason = "has the newest WAL, and reconnects the members"
     last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options={"peer_urls": urls})
     return [
-        Turn(others, "no quorum, and no member finds enough others: they start at their new addresses"),
-        Turn((last,), "the member list gets the new addresses"),
+        Turn(others, "no quorum, and too few members are at their listed addresses: they start at their new addresses"),
+        Turn((last,), "the member list is updated with the new addresses"),
     ]
 
 

@@ -14,7 +14,7 @@ from .adoption import has_to_move
 from .plan import condition
 from .refusals import Refusal
 
-_STATES = {"absent": "missing", "empty": "empty", "incomplete": "missing its log"}
+_STATES = {"absent": "missing", "empty": "empty", "incomplete": "missing its WAL"}
 
 
 def space_of(size: int, environment: t.Mapping[str, str]) -> Space:

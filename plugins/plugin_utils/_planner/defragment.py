@@ -54,5 +54,5 @@ def draft_defragmentation(view: ClusterView) -> Draft:
         steps = [dataclasses.replace(step, options={"compact": True}) for step in steps]
         steps[-1] = dataclasses.replace(steps[-1], options={"compact": True, "disarm": True})
         messages.append(PlanNote("writes are refused (NOSPACE): the history of all keys is discarded"))
-    turns = [Turn((step,), "the cluster can spare one member at a time") for step in steps]
+    turns = [Turn((step,), "one member at a time, so that the cluster keeps its quorum") for step in steps]
     return Draft(view, DEFRAGMENT if turns else "nothing", turns, messages)

@@ -37,7 +37,7 @@ def draft_destruction(view: ClusterView) -> Draft:
         return Draft(view, "nothing")
     view = choose_cluster_by_data(view)
     raise_if_refused(view, _check_destruction(view, steps))
-    turn = Turn(tuple(steps), "the cluster is taken down for good")
+    turn = Turn(tuple(steps), "the cluster is permanently shut down")
     return Draft(view, DESTROY, [turn], list(_warn_of_leftovers(view)))
 
 

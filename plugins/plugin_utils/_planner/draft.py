@@ -76,7 +76,7 @@ def warn_of_incomplete_data(view: ClusterView, steps: t.Iterable[Step]) -> t.Ite
     for step in steps:
         data = view.observed[step.host].data
         if step.action == "bootstrap" and data.state == "incomplete":
-            yield PlanWarning(f"{data.path} on {step.host} contains files but no etcd log: it is moved aside")
+            yield PlanWarning(f"{data.path} on {step.host} contains files but no etcd WAL: it is moved aside")
 
 
 def amend_step(turns: t.Sequence[Turn], step: Step, **fields: t.Any) -> list[Turn]:

@@ -56,8 +56,8 @@ def draft_failover(view: ClusterView) -> Draft:
     if not were_standbys:
         # Voters may regain a quorum while their data is read.
         stopping += [desired.host for desired in survivors.desired]
-    steps = tuple(Step(host, "stop", "what it writes from now on would be lost") for host in stopping)
-    cleanup = [Turn(steps, "nothing serves any more")] if steps else []
+    steps = tuple(Step(host, "stop", "any further writes would be lost") for host in stopping)
+    cleanup = [Turn(steps, "the old cluster stops serving clients")] if steps else []
     return dataclasses.replace(draft_restore(survivors, is_first_failover=were_standbys), cleanup=cleanup)
 
 
@@ -66,8 +66,9 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
     hosts = [host.host for host in view.absent if host.datacenter != view.options.failover_to]
     if hosts:
         yield (
-            f"{', '.join(hosts)}: not reached, so what only they know is not known here, and is lost to the "
-            "cluster. It stays in their data. If they still serve somebody, that is lost, too: stop them first"
+            f"{', '.join(hosts)}: not reached, so writes that only these hosts have are lost to the cluster, "
+            "and only remain in their data directories. If they still serve clients, those writes are lost, too: "
+            "stop them first"
         )
 
 

@@ -117,7 +117,7 @@ def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
     else:
         for problem in fence.problems:
             yield (
-                f"fencing is incomplete, because {problem}. Repair that member's host, or stop it for good and name "
+                f"fencing is incomplete, because {problem}. Repair that member's host, or stop it permanently and name "
                 "the member in etcd_remove_members"
             )
     if fence.watcher == FAILING:
@@ -133,7 +133,7 @@ def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change
         return
     if fence.record != record and observed.data.initialised:
         before, after = (printable(", ".join(each.members)) or None for each in (fence.record, record))
-        yield Change("former members for fencing", before, after)
+        yield Change("previous members for fencing", before, after)
     if fence.watcher in (MISSING, OUTDATED):
         yield Change(f"{desired.service}-fence.service", fence.watcher, "running")
 

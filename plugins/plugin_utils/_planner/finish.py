@@ -86,7 +86,7 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
         return step
     reason = step.reason
     if path.snapshot:
-        reason += "; takes a raft snapshot first, since the new release cannot read the old log"
+        reason += "; takes a raft snapshot first, since the new release cannot read the old WAL"
     if path.downgrade:
         reason += f"; the cluster is downgraded to {path.downgrade}"
     return dataclasses.replace(step, reason=reason, downgrade=path.downgrade or step.downgrade, snapshot=path.snapshot)
@@ -96,7 +96,7 @@ def _describe_moves(observed: ObservedHost) -> str:
     """Describe the directories that the step moves or that a person has moved, as clauses to append to a reason."""
     clauses = "".join(f"; moves {move}" for move in observed.data.moves)
     moved_to = _find_manual_move(observed)
-    return f"{clauses}; goes on with what was moved to {moved_to}" if moved_to else clauses
+    return f"{clauses}; continues with the data that was moved to {moved_to}" if moved_to else clauses
 
 
 def _find_manual_move(observed: ObservedHost) -> str:

@@ -30,14 +30,14 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
     old_id = member.id if member else ""
     if lost.get(desired.host) == ():
         state = describe_missing_data(observed.data)
-        reason = f"has lost its data ({state}), and etcd_replace_lost allows to replace it"
+        reason = f"has lost its data ({state}), and etcd_replace_lost allows replacing it"
         # A server on this host has only deleted files. But the host may be a new machine, while the old machine still
         # runs the member.
         status = observed.local.status if observed.local is not None else None
         serves_here = status is not None and status.member_id == old_id
         return dataclasses.replace(_join(view, desired, reason, remove=old_id), unless_healthy=not serves_here)
     if _is_left_behind(view, desired, member):
-        reason = "stands by, now that the other data center serves" if desired.stands_by else "was left behind"
+        reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
         return _join(view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id)
     if member is not None:
         reason = _find_reason_to_replace(view, desired, member)
@@ -171,6 +171,6 @@ def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
     more = (own.last_index or 0) - index
     # A later leader may also have replaced entries that the other members have.
     count = f"{max(more, 0):,}" if own.last_term <= term else f"at least {max(more, 1):,}"
-    count = count if term and own.last_index else "not known how many"
-    where = f"are only in its former data, moved aside to {own.path}.aside-TIME"
-    return f"; {count} entries, later than what the cluster was restored from, {where}"
+    count = count if term and own.last_index else "an unknown number of"
+    where = f"exist only in its previous data, moved aside to {own.path}.aside-TIME"
+    return f"; {count} raft entries that are newer than the restored data {where}"

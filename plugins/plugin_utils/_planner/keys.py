@@ -59,5 +59,5 @@ def draft_key_restore(view: ClusterView) -> Draft:
     turns.append(Turn((Step(host, RESTORE_KEYS, ", ".join(view.options.keys), options=options),), "no server stops"))
     messages: list[Message] = [PlanNote(f"from {source}")]
     if source.foreign:
-        messages.append(PlanWarning(f"the keys are those of ANOTHER CLUSTER, {source.foreign}"))
+        messages.append(PlanWarning(f"the keys come from ANOTHER CLUSTER, {source.foreign}"))
     return Draft(view, RESTORE_KEYS, turns, messages)

@@ -84,7 +84,7 @@ def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
         return count, []
     warning = PlanWarning(
         f"{', '.join(new)} {'count' if len(new) > 1 else 'counts'} as new, since there is no sign of an "
-        "earlier membership; data of an earlier one would be lost"
+        "earlier membership; any data from such a membership would be lost"
     )
     return count, [warning]
 

@@ -81,7 +81,7 @@ def _describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
     if data.moves:
         yield describe_doubtful_data(data)
     if data.held:
-        yield "its server has a log open that was moved or is hidden by a mount"
+        yield "its server has a WAL open that was moved or is hidden by a mount"
     if data.missing_mounts is None:
         yield "the configuration of its mounts cannot be read"
     elif data.missing_mounts:

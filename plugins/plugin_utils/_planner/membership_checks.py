@@ -99,8 +99,8 @@ def allow_for_unknown_members(
         is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"
         warning = PlanWarning(
             f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
-            "the inventory; it is left unchanged. If it is down for good, no other can join until it is removed "
-            f"with {variable_option('etcd_remove_members', [member.label])}"
+            "the inventory; it is left unchanged. If it is permanently down, no member can join until it is "
+            f"removed with {variable_option('etcd_remove_members', [member.label])}"
         )
         warnings.append(warning)
     joins = tuple(dataclasses.replace(step, strangers=bool(warnings)) for step in changes.joins)

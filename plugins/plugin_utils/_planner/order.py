@@ -92,7 +92,7 @@ def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence
     """
     hosts = [step.host for step in joins if step.host in view.split_off]
     steps = [Step(host, "remove", "leaves the other cluster", decommission=True) for host in hosts]
-    return forecast.with_turn(steps, "only one cluster serves from then on")
+    return forecast.with_turn(steps, "the split brain ends: only one cluster remains")
 
 
 def _start_members(

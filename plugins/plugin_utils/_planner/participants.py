@@ -40,7 +40,7 @@ def postpone_renames(
     changes = ", ".join(f"{kept[host]} → {name}" for host, name in future.items())
     warning = PlanWarning(
         "members are renamed in the next run without etcd_remove_members and etcd_replace_members, so that these "
-        f"name the right ones now: {changes}"
+        f"variables refer to the right members in this run: {changes}"
     )
     return dataclasses.replace(view.with_desired(renamed), kept_names=kept, future_names=future), [warning]
 
@@ -101,7 +101,9 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
 def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     """Return the view without the standby members, and a note. Standbys are learners and cannot help form a quorum."""
     standbys = [desired.host for desired in view.desired if desired.stands_by]
-    notes: list[Message] = [PlanNote(f"{', '.join(standbys)} follow once the cluster serves")] if standbys else []
+    notes: list[Message] = (
+        [PlanNote(f"{', '.join(standbys)} follow as standbys once the cluster has quorum")] if standbys else []
+    )
     return view.with_desired(desired for desired in view.desired if not desired.stands_by), notes
 
 

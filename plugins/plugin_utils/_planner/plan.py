@@ -423,7 +423,7 @@ def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
         changes.append(Change("enabled", str(observed.service.enabled).lower(), str(desired.enabled).lower()))
     changes += [correction_of(unsafe) for unsafe in observed.unsafe_paths if unsafe.correction in _CORRECTIONS]
     if not observed.files.guarded:
-        changes.append(Change("package managers and needrestart", "may restart the server", "kept from it"))
+        changes.append(Change("package managers and needrestart", "may restart the server", "prevented"))
     if not observed.files.away:
         changes.append(Change("command etcd-away", "missing or outdated", "written"))
     changes += fencing_drift(desired, observed)

@@ -44,6 +44,6 @@ def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message
         )
     if policy.trusts and desired.managed_release:
         yield PlanNote(
-            "fapolicyd only lets programs run that it trusts: first run with --tags install, and then, as root on the "
+            "fapolicyd only allows trusted binaries to run: first run with --tags install, and then, as root on the "
             f"hosts, fapolicyd-cli --file add {directory}/ --trust-file etcd and fapolicyd-cli --update"
         )

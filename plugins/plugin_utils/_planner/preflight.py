@@ -135,7 +135,7 @@ def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
         state = f"is run by something other than the service {desired.service}"
     remedy = "Start it the way it was run before, and set etcd_service to the name of its unit."
     if observed.process is not None:
-        remedy = "Repair it, or the quorum of its cluster, with the means that have managed it so far."
+        remedy = "Repair it, or the quorum of its cluster, with the tools that have managed it so far."
     elif observed.service.keeper is not None:
         remedy = f"Start it the way it was run before: {start_hint(observed.service.keeper)}."
     return Refusal.of(

@@ -199,7 +199,7 @@ def _reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
     """
     reasons = list(on_it[0].observed.system.reboot)
     if any(place.observed.service.away and place.observed.process is None for place in on_it):
-        return "; ".join([*reasons, "its member is stopped for it already"])
+        return "; ".join([*reasons, "its member is already drained"])
     named = any(name in selected for place in on_it for name in (ALL, place.host, place.name))
     if selected and not named:
         return ""
@@ -342,11 +342,11 @@ def _text(
     for machine in going:
         here = [place for place in machine.places if group in place.groups]
         leads = "; transfers leadership first" if any(place.leads for place in here) else ""
-        stays = "; only your tasks" if machine is controller else ""
+        stays = "; only runs your tasks" if machine is controller else ""
         hosts = ", ".join(place.host for place in here)
         lines.append(f"  turn {turns[machine]}: {hosts} ({machine.reason}{leads}{stays})")
     left = [machine for machine in own if machine.reason and machine not in turns and machine is not controller]
     if left:
         hosts = ", ".join(place.host for machine in left for place in machine.places)
-        lines.append(f"  note: {hosts} share a machine, and a cluster there cannot spare it")
+        lines.append(f"  note: {hosts} share a machine, and another cluster on it refuses the reboot")
     return "\n".join(lines)

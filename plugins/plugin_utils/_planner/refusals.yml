@@ -480,8 +480,7 @@ Data:
         accepted writes since
       remedy: >-
         To keep the newer cluster, start its other members: fencing then stops the members of the older cluster. To keep
-        the older cluster, add {option}: the data of the newer cluster, with all writes that only it has, is moved
-        aside.
+        the older cluster, add {option}: the writes that exist only in the newer cluster are moved aside with its data.
     unlisted:
       reason: >-
         {subject} is not a member of this cluster, but has data of member {member_id} of cluster {cluster_id} in {path}
@@ -783,7 +782,7 @@ Members that join, move or leave:
     page: |
       `quorum.etcd.failover` is only for a cluster whose primary data center is lost. While the cluster has a quorum,
       use `quorum.etcd.switchover`, which loses no writes. If only the link between the two data centers is broken,
-      first stop the members of the primary data center. A failover that can reach the stopped members also keeps all of
+      first stop the members of the primary data center. If the failover can reach their hosts, it then keeps all of
       their writes.
 
       A failover is also refused if `--limit` or `serial` excludes hosts, because these hosts may still serve clients.

@@ -85,8 +85,8 @@ def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_i
     surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
     if not gate(members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime).passes:
         yield PlanWarning(
-            f"if {', '.join(unreachable)} is down, too, the cluster can spare no other member, and the run stops "
-            "before the first restart; to restart nevertheless, while writes stop, add -e etcd_allow_downtime=true"
+            f"if {', '.join(unreachable)} is down, too, a restart would lose the quorum, and the run stops "
+            "before the first restart; to restart anyway and interrupt writes, add -e etcd_allow_downtime=true"
         )
 
 
@@ -100,7 +100,7 @@ def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
     """Say why a healthy member restarts."""
     is_adopted = condition(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
-        return f"is {'adopted from' if is_adopted else 'run again by'} {observed.process.keeper}"
+        return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
     return "is adopted" if is_adopted else restart_reason(desired, observed)
 
 

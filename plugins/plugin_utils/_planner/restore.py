@@ -132,7 +132,7 @@ def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterat
         elif desired.host not in receiving:
             own["size"] = source.size
         own["quota"] = space_of(0, desired.environment).quota
-        steps.append(Step(desired.host, "prepare", "beside the present data", options={**common, **own}))
+        steps.append(Step(desired.host, "prepare", "next to the current data", options={**common, **own}))
     yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
 
 
@@ -149,7 +149,7 @@ def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> T
         Step(
             host,
             RESTORE,
-            "takes the new data and starts",
+            "starts with the new data",
             bootstrap={},
             member_id=new_id,
             options={"stop_after": follower_urls} if host == leader else {},
@@ -186,7 +186,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
         yield Refusal.of("quorum-present", view.options.cluster)
     for risk in _find_risks(view):
         if view.options.check_mode:
-            yield PlanWarning(f"{risk.reason}. This is only a rehearsal. {risk.remedy}")
+            yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
         elif view.options.allow_data_loss:
             yield PlanWarning(risk.reason)
         else:
@@ -195,7 +195,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
         option = variable_option("etcd_replace_members", [host.name for host in view.absent])
         yield PlanWarning(
             f"{', '.join(f'{host.host} {host.why}' for host in view.absent)}, and is left out. Its data belongs to "
-            "the former cluster, and a server that is still running there may accept writes, which are lost. Once "
+            "the previous cluster, and a server that is still running there may accept writes, which are lost. Once "
             f"it is back, run quorum.etcd.site with {option}, which stops it and lets it join"
         )
         if view.options.source.kind in ("file", "moment"):  # any member may have taken the latest snapshot

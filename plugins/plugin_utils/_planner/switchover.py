@@ -74,7 +74,7 @@ def _check_readiness(
     ]
     health = health_of(answers, view.members or ())
     reasons = [f"{host.host} {host.why}" for host in view.absent if host.datacenter == datacenter]
-    reasons += [f"{desired.host} is no member" for desired in coming if desired.host not in listed]
+    reasons += [f"{desired.host} is not a member" for desired in coming if desired.host not in listed]
     reasons += obstacles(health, [listed[desired.host].id for desired in coming if desired.host in listed])
     if reasons:
         yield Refusal.of("datacenter-not-ready/members", datacenter, reasons="; ".join(reasons))

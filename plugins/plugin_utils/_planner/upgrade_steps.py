@@ -149,7 +149,7 @@ def _after_snapshot(
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
     config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
     where = {"config_dir": config_dir, "path": options.backup_dir, "cluster": options.cluster}
-    turn = Turn((dataclasses.replace(taken, options=where),), "a proven snapshot comes before the upgrade")
+    turn = Turn((dataclasses.replace(taken, options=where),), "a verified snapshot comes before the upgrade")
     return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
 
 

@@ -118,8 +118,8 @@ def test_a_cluster_that_differs_from_the_variables_is_not_adopted(
 @pytest.mark.parametrize(
     ("present", "desired", "text"),
     [
-        ("http://127.0.0.1:2379", "http://0.0.0.0:2379", "http://0.0.0.0:2379 (other machines reach it now)"),
-        (None, "http://192.0.2.1:2379", "http://192.0.2.1:2379 (other machines reach it now)"),
+        ("http://127.0.0.1:2379", "http://0.0.0.0:2379", "http://0.0.0.0:2379 (now reachable from other machines)"),
+        (None, "http://192.0.2.1:2379", "http://192.0.2.1:2379 (now reachable from other machines)"),
         ("http://192.0.2.1:2379", "http://0.0.0.0:2379", "http://0.0.0.0:2379"),
         ("http://0.0.0.0:2379", "http://127.0.0.1:2379", "http://127.0.0.1:2379"),
     ],
@@ -145,10 +145,10 @@ def test_what_ends_with_the_former_unit_is_named() -> None:
     }
     scene.change(1, process=dataclasses.replace(process, surroundings=surroundings, proxy="http://web:3128"))
     assert [str(change) for change in step_of(scene.plan(), "etcd1").changes[1:]] == [
-        "ExecStopPost: /bin/announce → is not run any more",
-        "StandardError: append:/var/log/kv.log → the journal, and this file ends",
+        "ExecStopPost: /bin/announce → is no longer run",
+        "StandardError: append:/var/log/kv.log → the journal; nothing more is written to this file",
         "Nice: -5 → (none)",
-        "network: web → only reach it at the address of the host",
+        "network: web → can only reach it at the address of the host",
         "proxy: http://web:3128 → members reach each other directly",
     ]
 
@@ -336,7 +336,7 @@ def test_a_pod_that_runs_the_member_again() -> None:
     words = ("--name", "etcd2")
     contained = dataclasses.replace(process, keeper=keeper, executable="container:/etcd", arguments=words)
     step = step_of(scene.change(2, process=contained).plan(), "etcd2")
-    assert step.reason.startswith("is run again by kubelet (/etc/kubernetes/manifests/etcd.yaml)")
+    assert step.reason.startswith("is adopted again from kubelet (/etc/kubernetes/manifests/etcd.yaml)")
     assert step.changes == ()
 
 

@@ -172,7 +172,7 @@ def test_who_ran_on_stops_once_the_others_are_seen(two: Two) -> None:
     two.world.look_around()
     assert two.serving() == ["ams"]
     text = plan_text(Run(two.world, two.desired(), OPTIONS).plan())
-    assert text.count("; 0 entries, later than what the cluster was restored from, are only in its former data") == 3
+    assert text.count("; 0 raft entries that are newer than the restored data exist only in its previous data") == 3
 
 
 def test_a_silent_data_center_keeps_nobody_from_starting(two: Two) -> None:

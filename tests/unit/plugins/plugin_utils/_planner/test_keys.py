@@ -132,7 +132,7 @@ def test_keys_are_only_restored_into_a_cluster_that_serves(scene: Scene, source:
 
 def test_keys_of_another_cluster_are_noted() -> None:
     made = Scene().plan(**KEYS, source=dataclasses.replace(CONTROLLER, foreign="test (a1)"))
-    assert made.warnings == ("the keys are those of ANOTHER CLUSTER, test (a1)",)
+    assert made.warnings == ("the keys come from ANOTHER CLUSTER, test (a1)",)
 
 
 def test_a_follower_shows_what_fills_it() -> None:

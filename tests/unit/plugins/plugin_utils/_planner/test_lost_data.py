@@ -72,7 +72,7 @@ def test_a_member_with_its_data_stays() -> None:
     [
         ({"missing_mounts": ("/var/lib/etcd",)}, "/var/lib/etcd should be mounted there, and is not"),
         ({"missing_mounts": None}, "the configuration of its mounts cannot be read"),
-        ({"held": True}, "its server has a log open that was moved or is hidden by a mount"),
+        ({"held": True}, "its server has a WAL open that was moved or is hidden by a mount"),
     ],
 )
 def test_data_that_may_still_exist_is_not_lost(observed: dict[str, object], why: str) -> None:
@@ -93,7 +93,7 @@ def test_a_copy_that_may_be_older_is_named_before_anything_is_lost() -> None:
 def test_data_that_was_moved_by_hand_is_used() -> None:
     scene = Scene().down(2).set_desired(2, data_dir="/data/etcd").change(2, "data", path="/data/etcd")
     scene.change(2, "data", wal_path="/data/etcd/member/wal")
-    assert step_of(scene.plan(), "etcd2").reason == "is down; goes on with what was moved to /data/etcd"
+    assert step_of(scene.plan(), "etcd2").reason == "is down; continues with the data that was moved to /data/etcd"
 
 
 def test_one_of_two_lost_members_is_not_replaced() -> None:

@@ -152,7 +152,7 @@ def test_a_serving_cluster_is_only_overwritten_if_that_is_allowed() -> None:
     refused = scene.refused(operation=RESTORE, source=SNAPSHOT)
     assert [one.code for one in refused.refusals] == ["data-would-be-lost"]
     rehearsal = scene.plan(operation=RESTORE, source=SNAPSHOT, check_mode=True)
-    assert "only a rehearsal" in rehearsal.warnings[0]
+    assert "only a dry run" in rehearsal.warnings[0]
     made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
     assert "revisions would be lost" in made.warnings[0]
     latest = scene.plan(operation=RESTORE, source=dataclasses.replace(SNAPSHOT, kind="moment"), allow_data_loss=True)
@@ -179,7 +179,7 @@ def test_the_snapshot_of_another_cluster_is_named() -> None:
     """Revisions of different clusters cannot be compared."""
     events = dataclasses.replace(SNAPSHOT, foreign="etcd (e1, events1)", revision=900_000_000)
     refused = Scene().refused(operation=RESTORE, source=events)
-    assert "replaced by that of ANOTHER CLUSTER, etcd (e1, events1)" in refused.refusals[0].reason
+    assert "replaced with the data of ANOTHER CLUSTER, etcd (e1, events1)" in refused.refusals[0].reason
     assert "-" not in refused.refusals[0].reason
     refused = Scene().refused(operation=RESTORE, source=dataclasses.replace(events, foreign=""))
     assert "everything written since then would be lost" in refused.refusals[0].reason

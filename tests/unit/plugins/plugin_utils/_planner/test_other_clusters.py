@@ -50,7 +50,7 @@ def test_members_of_the_former_cluster_join_the_restored_one() -> None:
     assert (made.cluster_id, actions(made)) == (NEW, [{"etcd2": "join"}, {"etcd3": "join"}])
     step = step_of(made, "etcd2")
     assert (step.decommission, step.data_id, step.remove) == (True, parted().ids[2], "")
-    assert "etcd2, etcd3: what was only written to the other cluster" in warned(made)
+    assert "etcd2, etcd3: writes that exist only in the other cluster" in warned(made)
 
 
 def test_either_cluster_can_be_kept() -> None:

@@ -179,7 +179,7 @@ def test_a_machine_with_members_of_two_clusters_counts_for_both() -> None:
     planned = inventory.plan()
     assert set(planned.refused) == {"green1", "green2", "green3"}
     assert set(planned.steps) == {"etcd1", "etcd2"}
-    assert "note: etcd3, green1 share a machine, and a cluster there cannot spare it" in planned.text
+    assert "note: etcd3, green1 share a machine, and another cluster on it refuses the reboot" in planned.text
 
 
 def test_a_member_that_is_down_makes_the_others_wait() -> None:
@@ -254,7 +254,7 @@ def test_the_machine_that_runs_ansible_gets_the_tasks_of_all() -> None:
     planned = plan_reboots(on_controller(cluster()), ["all"], with_tasks=True)
     assert order(planned) == {"etcd2": 1, "etcd3": 2, "etcd1": 3}
     assert [planned.steps[host].stays for host in ("etcd2", "etcd3", "etcd1")] == [False, False, True]
-    assert "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only your tasks)" in planned.text
+    assert "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only runs your tasks)" in planned.text
     assert "etcd-away --reboot" in planned.text
 
 

@@ -65,11 +65,11 @@ def test_all_reasons_are_a_list_and_data() -> None:
     with pytest.raises(PlanRefused) as caught:
         refusals.raise_if_any()
     replace = texts()["authority-replaced"]["loaded"]["remedy"]
-    join = "Add other members first. To end the whole cluster, use quorum.etcd.destroy."
+    join = "Add other members first. To remove the whole cluster, use quorum.etcd.destroy."
     assert str(caught.value).splitlines() == [
         "cluster etcd: nothing was changed:",
-        "  * etcd1 has not loaded the present ca.crt. [authority-replaced]",
-        "  * etcd2 has not loaded the present ca.crt. [authority-replaced]",
+        "  * etcd1 has not loaded the current ca.crt. [authority-replaced]",
+        "  * etcd2 has not loaded the current ca.crt. [authority-replaced]",
         f"    → {replace}",
         "  * etcd3 cannot leave: it is the only voter, and the cluster would be lost. [last-voter]",
         f"    → {join}",

@@ -409,7 +409,7 @@ CASES: dict[str, Case] = {
     ),
     "backup-directory-unresponsive": Case(
         lambda: shows(0, backup=ObservedBackup(problem="It did not answer."))(Scene()),
-        {"Repair its server or disk": shows(1, backup=None), "set etcd_backup_dir": shows(0, backup=None)},
+        {"Repair the file server or the disk": shows(1, backup=None), "set etcd_backup_dir": shows(0, backup=None)},
         {"operation": BACKUP},
     ),
     "no-healthy-member/usage": Case(
@@ -458,7 +458,7 @@ CASES: dict[str, Case] = {
             .set_desired(1, settings=CHANGED)
             .change(1, "service", drop_ins={"/etc/systemd/system/etcd.service.d/x.conf": ("ExecStart",)})
         ),
-        {"Remove this from the drop-in": shows(1, "service", drop_ins={})},
+        {"Remove these lines from the drop-in": shows(1, "service", drop_ins={})},
     ),
     "program-not-allowed": Case(
         lambda: Scene(formed=False).change(2, policy=ObservedPolicy({"/opt/etcd": "var_t"})),
@@ -531,7 +531,7 @@ CASES: dict[str, Case] = {
     ),
     "named-twice": Case(
         lambda: Scene(4),
-        {"Remove it from one of them": lambda _scene: {"replace": ()}},
+        {"Remove the name from one of the two variables": lambda _scene: {"replace": ()}},
         {"replace": ("etcd2",), "remove": ("etcd2",)},
     ),
     "unknown-member": Case(
@@ -589,7 +589,7 @@ CASES: dict[str, Case] = {
     "members-not-observable/query": Case(
         lambda: denying(Scene()),
         {
-            "Install certificates with which it can be queried": reset,
+            "Install certificates that allow the run to connect": reset,
             "stop the servers (quorum.etcd.stop) and run again": lambda scene: scene.down(1, 2, 3) and {},
         },
     ),
@@ -612,7 +612,7 @@ CASES: dict[str, Case] = {
         restored_on_each,
         {
             "run quorum.etcd.site with -e etcd_replace_members=etcd2,etcd3": again,
-            "name all members except its own": lambda _scene: {"replace": ("etcd1", "etcd2")},
+            "list all members that are not in that cluster": lambda _scene: {"replace": ("etcd1", "etcd2")},
             "quorum.etcd.restore with -e etcd_restore=FILE -e etcd_allow_data_loss=true": (
                 lambda _scene: {"source": SNAPSHOT}
             ),
@@ -646,19 +646,19 @@ CASES: dict[str, Case] = {
     ),
     "machine-runs-ansible": Case(
         lambda: rebooting(by_hand="etcd-away --reboot", selected="etcd1"),
-        {"Reboot it there as root: etcd-away --reboot": sets(selected="etcd2")},
+        {"Reboot it yourself, as root on that machine: etcd-away --reboot": sets(selected="etcd2")},
     ),
     # --- data
     "mount-missing": Case(
         lambda: Scene(formed=False).change(1, "data", missing_mounts=("/var/lib/etcd",)),
         {
-            "Mount it": shows(1, "data", missing_mounts=()),
+            "Mount the file system": shows(1, "data", missing_mounts=()),
             "remove it from /etc/fstab": shows(1, "data", missing_mounts=()),
         },
     ),
     "member-data-lost/member": Case(
         lambda: Scene().wipe(2),
-        {"-e etcd_replace_members=etcd2": again, "restore that and run again": lambda scene: restored(scene, 2)},
+        {"-e etcd_replace_members=etcd2": again, "make the data available and run again": lambda scene: restored(scene, 2)},
     ),
     "quorum-lost/cluster": Case(
         lambda: Scene().down(1, 2, 3).wipe(1, 3),
@@ -682,7 +682,7 @@ CASES: dict[str, Case] = {
     ),
     "data-of-another-member/newer": Case(
         lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f" * 16, former_ids=("1",), last_term=5),
-        {"-e etcd_replace_members=etcd2": again, "start the others of its members": reset},
+        {"-e etcd_replace_members=etcd2": again, "start its other members": reset},
     ),
     "data-of-another-member/unlisted": Case(
         lambda: (
@@ -714,7 +714,7 @@ CASES: dict[str, Case] = {
             .change(2, "data", moves=(DataMove("/a", "/b", problem="full"),))
         ),
         {
-            "Correct that": shows(2, "data", moves=(DataMove("/a", "/b"),)),
+            "Fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
             "set etcd_data_dir of etcd2 to /var/lib/etcd": every(desired(2), shows(2, "data", moves=())),
         },
     ),
@@ -725,7 +725,7 @@ CASES: dict[str, Case] = {
             .change(2, "data", moves=(DataMove("/a", "/b", problem="full"),))
         ),
         {
-            "Correct that": shows(2, "data", moves=(DataMove("/a", "/b"),)),
+            "Fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
             "set wal-dir in the etcd_settings of etcd2 back": every(desired(2), shows(2, "data", moves=())),
         },
     ),
@@ -773,7 +773,7 @@ CASES: dict[str, Case] = {
     "quorum-would-be-lost": Case(
         lambda: Scene(4).down(4).change(4, "service", away=2e9),
         {
-            "Restore the other members first": shows(4, "service", away=0.0),
+            "Repair the other members first": shows(4, "service", away=0.0),
             "name fewer members": lambda _scene: {"remove": ("etcd1",)},
         },
         {"remove": ("etcd1", "etcd2")},
@@ -827,7 +827,7 @@ CASES: dict[str, Case] = {
         changing_sides,
         {
             "Run quorum.etcd.switchover": lambda _scene: {"operation": SWITCHOVER, "switchover_to": "ams"},
-            "stop the members of the other one": lambda scene: scene.down(1, 2, 3) and {},
+            "stop the members of the other data center": lambda scene: scene.down(1, 2, 3) and {},
         },
         FAILOVER,
     ),
@@ -838,7 +838,7 @@ CASES: dict[str, Case] = {
     ),
     "peer-url-taken/move": Case(
         lambda: moving(Scene()),
-        {"Move one of the two to an unused address first": desired(1, peer_urls=(ELSEWHERE,))},
+        {"Move one of the two members to an unused address first": desired(1, peer_urls=(ELSEWHERE,))},
     ),
     "peer-url-taken/join": Case(
         taking_over,
@@ -869,16 +869,16 @@ CASES: dict[str, Case] = {
     ),
     "authority-replaced/restart": Case(
         lambda: Scene().change(1, untrusted={"etcd2": "no", "etcd3": "no"}),
-        {"Put the previous certificates back": shows(1, untrusted={})},
+        {"Restore the previous certificates": shows(1, untrusted={})},
     ),
     "authority-replaced/loaded": Case(
         lambda: denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)),
-        {"Put the previous certificates back": reset},
+        {"Restore the previous certificates": reset},
     ),
     "member-cannot-be-spared/others-down": Case(
         lambda: Scene().set_desired(1, settings=CHANGED).down(3).change(3, "service", away=2e9),
         {
-            "Restore the other members first": shows(3, "service", away=0.0),
+            "Repair the other members first": shows(3, "service", away=0.0),
             "set etcd_allow_downtime to true": again,
         },
     ),
@@ -888,7 +888,7 @@ CASES: dict[str, Case] = {
     "member-cannot-be-spared/reboot": Case(
         lambda: rebooting(down={"etcd3"}, need={}, selected="etcd1"),
         {
-            "Run quorum.etcd.site to restore the other members": sets(down=set()),
+            "Run quorum.etcd.site to repair the other members": sets(down=set()),
             "set etcd_allow_downtime to true": again,
         },
     ),
@@ -912,7 +912,7 @@ CASES: dict[str, Case] = {
     ),
     "release-too-old": Case(
         lambda: Scene(version="3.5.18").set_desired(0, version="3.6.16"),
-        {"First go to 3.5.26 or a newer release of 3.5": desired(0, version="3.5.35")},
+        {"First upgrade to 3.5.26 or a newer release of 3.5": desired(0, version="3.5.35")},
     ),
     "downgrade-not-allowed": Case(
         lambda: mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0"),
@@ -925,7 +925,7 @@ CASES: dict[str, Case] = {
         lambda: mixed("3.5.35", "3.5.35", "3.5.35", desired="3.4.23", cluster="3.5.0"),
         {
             "set etcd_version to a release of 3.5": desired(0, version="3.5.35"),
-            "set etcd_version to one of these": desired(0, version="3.4.45"),
+            "set etcd_version to 3.4.32 or newer": desired(0, version="3.4.45"),
         },
         {"allow_downgrade": True},
     ),
@@ -940,7 +940,7 @@ CASES: dict[str, Case] = {
     ),
     "snapshot-needs-quorum": Case(
         lambda: shows(0, "data", v2_index=9)(Scene().down(1, 2, 3).set_desired(0, version="3.7.3")),
-        {"set etcd_version of etcd1 to a release of it": desired(0, version="3.6.16")},
+        {"set etcd_version of etcd1 to a release of 3.6": desired(0, version="3.6.16")},
     ),
     "address-before-upgrade": Case(
         lambda: readdressed("3.7.3"),
@@ -953,7 +953,7 @@ CASES: dict[str, Case] = {
     "v2-data-left/keys": Case(
         lambda: shows(0, "data", v2_index=9, v2_keys=True)(Scene(version="3.5.35").set_desired(0, version="3.6.16")),
         {
-            "Go no further than 3.5 for now": desired(0, version="3.5.35"),
+            "Stay on 3.5 for now": desired(0, version="3.5.35"),
             "set v2-deprecation to write-only-skip-check": desired(
                 0, version="3.6.16", settings={"ETCD_V2_DEPRECATION": "write-only-skip-check"}
             ),
@@ -963,8 +963,8 @@ CASES: dict[str, Case] = {
     "v2-data-left/writes": Case(
         lambda: shows(0, "data", v2_index=9, v2_writes=True)(Scene(version="3.5.35").set_desired(0, version="3.6.16")),
         {
-            "Go no further than 3.5 for now": desired(0, version="3.5.35"),
-            "so that the log has no v2 requests left": shows(0, "data", v2_writes=False),
+            "Stay on 3.5 for now": desired(0, version="3.5.35"),
+            "so that the WAL has no v2 requests left": shows(0, "data", v2_writes=False),
         },
     ),
     "v2-api-enabled": Case(
@@ -978,7 +978,7 @@ CASES: dict[str, Case] = {
     "upgrade-with-authentication": Case(
         lambda: Scene(version="3.4.45").set_desired(0, version="3.5.35"),
         {
-            "First run with the former etcd_version": desired(0, version="3.4.45"),
+            "First run with the previous etcd_version": desired(0, version="3.4.45"),
             "-e etcd_auth=false": lambda _scene: {"users": False},
         },
         {"users": True},
@@ -1047,12 +1047,12 @@ DIFFERENCES: dict[str, Case] = {
     ),
     "members with one name": Case(
         lambda: unmanaged(Scene()).relist(1, name="etcd").relist(2, name="etcd"),
-        {"Give each member a name of its own": lambda scene: scene.relist(1, name="etcd1").relist(2, name="etcd2")},
+        {"Give each member a unique name": lambda scene: scene.relist(1, name="etcd1").relist(2, name="etcd2")},
     ),
     "a second peer URL": Case(
         lambda: relisted(unmanaged(Scene()), 2, "abc").relist(2, peer_urls=(peer_url(2), ELSEWHERE)),
         {
-            "Leave it one: etcdctl member update abc --peer-urls=http://10.0.0.2:2380.": (
+            "Keep only one peer URL: etcdctl member update abc --peer-urls=http://10.0.0.2:2380.": (
                 lambda scene: scene.relist(2, peer_urls=(peer_url(2),))
             )
         },
@@ -1085,7 +1085,7 @@ DIFFERENCES: dict[str, Case] = {
     ),
     "without quorum": Case(
         lambda: unmanaged(Scene().down(1, 3)),
-        {"Repair it, or the quorum of its cluster, with the means that have managed it so far.": started},
+        {"Repair it, or the quorum of its cluster, with the tools that have managed it so far.": started},
     ),
     "containers that are down": Case(
         lambda: all_down(Keeper("docker", "kv")),

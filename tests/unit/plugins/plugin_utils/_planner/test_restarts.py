@@ -47,10 +47,10 @@ def test_a_member_that_may_be_down_is_foreseen() -> None:
     changed = {"ETCD_SNAPSHOT_COUNT": "5"}
     made = Scene().set_desired(0, settings=changed).leave_out(3).plan()
     assert len(made.turns) == 2
-    assert warned(made).count("if etcd3 is down, too, the cluster can spare no other member") == 1
-    assert "spare no other" not in warned(Scene(5).set_desired(0, settings=changed).leave_out(3).plan())
+    assert warned(made).count("if etcd3 is down, too, a restart would lose the quorum") == 1
+    assert "would lose the quorum" not in warned(Scene(5).set_desired(0, settings=changed).leave_out(3).plan())
     excluded = Scene().set_desired(0, settings=changed).leave_out(3, "was excluded from this run")
-    assert "spare no other" not in warned(excluded.plan())
+    assert "would lose the quorum" not in warned(excluded.plan())
 
 
 def test_the_latest_term_decides_who_leads() -> None:

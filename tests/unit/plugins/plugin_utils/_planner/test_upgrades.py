@@ -136,8 +136,8 @@ def test_an_inventory_from_before_an_upgrade(version: str) -> None:
     """A colleague's checkout is old more often than somebody wants to go back. All that the message says helps."""
     scene = mixed("3.7.3", "3.7.3", "3.7.3", desired=version, cluster="3.7.0")
     remedy = scene.refused().remedy
-    assert remedy.startswith("If nobody means to go back, the inventory is older than the cluster: use the present one")
-    assert "set etcd_version to a release of 3.7. To go back," in remedy
+    assert remedy.startswith("If you did not intend a downgrade, your inventory is out of date: update it")
+    assert "set etcd_version to a release of 3.7. To downgrade," in remedy
     assert scene.set_desired(0, version="3.7.3").plan().kind == "nothing"
     # One minor version at a time, which a message about two of them says.
     assert scene.set_desired(0, version="3.6.16").plan(allow_downgrade=True).turns

@@ -27,7 +27,7 @@ from .._desired.validate_cluster import check_clusters
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
-from .._planner.upgrade_steps import versions_on_the_way
+from .._planner.upgrade_steps import list_intermediate_versions
 from .split_by_host import Cluster
 
 # Takes a host, an etcd version and a default address, and returns the host's variables by the field names of its spec.
@@ -58,9 +58,9 @@ def gather(
         raise fatal("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
     observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
-    steps, found = describe(present, observed, evaluate, in_steps=operation == CONVERGE)
+    steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE)
     changes = operation in (RESTORE, SWITCHOVER)
-    first, *later = (with_roles(in_one_place(specs), observed, changes=changes) for specs in steps)
+    first, *later = (with_roles(with_shared_directories(specs), observed, changes=changes) for specs in steps)
     return Cluster(
         name,
         first,
@@ -74,7 +74,7 @@ def gather(
     )
 
 
-def describe(
+def build_specs(
     members: t.Sequence[PlayHost], observed: t.Mapping[str, ObservedHost], evaluate: Evaluate, *, in_steps: bool
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
     """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
@@ -108,7 +108,7 @@ def describe(
         [
             dataclasses.replace(former, settings=settings_in(Version.parse(former.version), former.settings))
             for host, spec in specs
-            for former in [spec_of(host, version_at(version, spec.version, host.version))]
+            for former in [spec_of(host, version_at_step(version, spec.version, host.version))]
             if former is not None
         ]
         for version in (versions_between(specs) if in_steps else ())
@@ -128,21 +128,21 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
     if not present or not desired or not all(spec.managed_release for _host, spec in members):
         return ()
     through = filter(None, map(Version.parse_or_none, members[0][1].upgrade_through))
-    versions = versions_on_the_way(min(present), max(desired), through)
+    versions = list_intermediate_versions(min(present), max(desired), through)
     running = [host.observed for host, _spec in members if host.version and host.observed is not None]
     serves = any(observed.local is not None and observed.local.members for observed in running)
     is_managed = all(observed.files.environment is not None for observed in running)
     return tuple(map(str, versions if (serves and is_managed) or not versions else (min(present), *versions)))
 
 
-def version_at(step: str, desired: str, present: str) -> str:
+def version_at_step(step: str, desired: str, present: str) -> str:
     """Return a host's version at an upgrade step: ``step``, but at most ``desired`` and at least ``present``."""
     versions = [Version.parse_or_none(text) for text in (step, desired, present)]
     ahead = min(filter(None, versions[:2]))
     return str(max(ahead, versions[2] or ahead))
 
 
-def in_one_place(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
+def with_shared_directories(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
     """Return the specs with one common TLS directory and one common backup directory on the controller.
 
     The default directories differ if the cluster's hosts are in several inventories.
@@ -160,13 +160,13 @@ def read_spec(host: PlayHost) -> MemberSpec | None:
 def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
     """Return the conflicts between clusters, such as a shared port, by the name of each affected cluster."""
     errors: dict[str, list[ValidationError]] = {}
-    for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), divided(hosts)):
+    for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), find_divided_clusters(hosts)):
         for cluster, problems in found.items():
             errors.setdefault(cluster, []).extend(problems)
     return errors
 
 
-def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...]]:
+def find_divided_clusters(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...]]:
     """Return an error, by cluster name, if the hosts of one running cluster differ in ``etcd_cluster_name``.
 
     A plan for one of these names could stop a majority of the members. Clusters are compared by the IDs of all their
@@ -188,7 +188,7 @@ def divided(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[ValidationError, ...
     return errors
 
 
-def refuse(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
+def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
     """Raise ``InvalidInput`` with all these errors in a cluster's variables. Do nothing if there are no errors."""
     if errors:
         count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"

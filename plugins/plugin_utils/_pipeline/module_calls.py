@@ -71,10 +71,12 @@ _RECONNECT_OPTIONS = {
     *("ca_path", "client_cert", "client_key", "cluster_id", "service", "deployment", "config_dir", "data_dir"),
     *("release_dir", "procfile_dir", "procfile_runner", "owner", "group", "start_timeout"),
 }
-_CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
+_CONNECTION_OPTIONS = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
 _SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
-_STRANGERS = 20.0  # how long a join waits for members outside the inventory, which may be permanently down
-_REPORT = 30.0  # how often a run reports the progress of a server that copies or reads much data
+_UNKNOWN_MEMBER_WAIT_SECONDS = (
+    20.0  # how long a join waits for members outside the inventory, which may be permanently down
+)
+_PROGRESS_INTERVAL_SECONDS = 30.0  # how often a run reports the progress of a server that copies or reads much data
 Calls = t.Generator[Call, Result, None]
 
 
@@ -116,13 +118,13 @@ def take_turn(
             yield Call("certificate_files", {**plan.certificate_files, "files": sign(created["public_keys"])})
         return
     if step.action in _OPERATIONS and timing.phase != "wait":
-        snapshot = (yield from _operate(plan, step)).get("snapshot") or {}
+        snapshot = (yield from _run_operation(plan, step)).get("snapshot") or {}
         if plan.upgrade and step.action == BACKUP and snapshot.get("problem"):
             raise fatal("upgrade", Refused, version=plan.upgrade[1], problem=snapshot["problem"])
     if step.action in _OPERATIONS and (step.action != RESTORE or check_mode):
         return
     if "peer_urls" in step.options and timing.phase != "wait":
-        yield _reconnect(plan, step)
+        yield _make_reconnect_call(plan, step)
         if check_mode:
             return
     joined: Result = {}
@@ -133,21 +135,21 @@ def take_turn(
     options = _server_options(plan, step, timing, joined, discovery or {}, secrets or {}, check_mode=check_mode)
     started = yield from _start(options, timing)
     if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
-        yield _member(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
+        yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
 
 
 def _start(options: dict[str, t.Any], timing: Timing) -> t.Generator[Call, Result, Result]:
     """Yield the calls that start a server and wait for it while it makes progress. Return the last result."""
     started = yield Call("server", options)
     while started.get("job"):  # its data is being copied to another disk
-        started = yield Call("server", {**options, "return_after": _REPORT, "job": started["job"]})
+        started = yield Call("server", {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, "job": started["job"]})
     while started.get("waiting") and not timing.return_after:
-        again = _REPORT if started.get("progress") else 0.0
+        again = _PROGRESS_INTERVAL_SECONDS if started.get("progress") else 0.0
         started = yield Call("server", {**options, "phase": "wait", "return_after": again})
     return started
 
 
-def _operate(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
+def _run_operation(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
     """Yield the call for a step of an operation, and return its result.
 
     A restore of keys may first need a call that creates the snapshot on the host.
@@ -158,14 +160,14 @@ def _operate(plan: HostPlan, step: Step) -> t.Generator[Call, Result, Result]:
         if "kept" not in provided:  # a dry run ends here if the etcd binaries are missing
             return provided
         options.update(snapshot=provided["kept"], discard=True)
-    return (yield _operation(plan, dataclasses.replace(step, options=options)))
+    return (yield _make_operation_call(plan, dataclasses.replace(step, options=options)))
 
 
-def _operation(plan: HostPlan, step: Step) -> Call:
+def _make_operation_call(plan: HostPlan, step: Step) -> Call:
     """Return the module call for a step of an operation such as a backup or a restore, with its file transfers."""
     module, state = _OPERATIONS[step.action]
     if step.action in (USAGE, RESTORE_KEYS, SWITCHOVER):
-        connection = {name: plan.member[name] for name in _CONNECTION if name in plan.member}
+        connection = {name: plan.member[name] for name in _CONNECTION_OPTIONS if name in plan.member}
         if "moment" in step.options:
             connection.update({name: plan.operation[name] for name in ("config_dir", "service")})
         uploads = step.action == RESTORE_KEYS and not {"snapshot", "moment"}.intersection(step.options)
@@ -182,7 +184,7 @@ def _operation(plan: HostPlan, step: Step) -> Call:
     return Call(module, options, upload={"snapshot": plan.local, **ids} if uploads else {})
 
 
-def _look_for_lost(plan: HostPlan) -> Call:
+def _make_lost_backup_call(plan: HostPlan) -> Call:
     """Return the call that searches restic for backups of a lost cluster that a bootstrap would replace."""
     identity = {
         "addresses": [f"{bracketed(member['host']).lower()}:{member['port']}" for member in plan.expected],
@@ -191,7 +193,7 @@ def _look_for_lost(plan: HostPlan) -> Call:
     return Call("restore", {"state": "listed", "source": "restic", "cluster": plan.cluster, "identity": identity})
 
 
-def _reconnect(plan: HostPlan, step: Step) -> Call:
+def _make_reconnect_call(plan: HostPlan, step: Step) -> Call:
     """Return the call that reconnects the members of a cluster at their new addresses, before this member starts."""
     options = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
     desired = plan.desired
@@ -243,7 +245,7 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
     Returns the result of the call that adds the member, or an empty dictionary if no member is added.
     """
     if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
-        yield _look_for_lost(plan)
+        yield _make_lost_backup_call(plan)
     joined: Result = {}
     options: dict[str, t.Any]
     peer_urls = list(plan.desired.peer_urls)
@@ -251,23 +253,25 @@ def _before_start(plan: HostPlan, step: Step, *, check_mode: bool) -> t.Generato
         options = {"unless_healthy": True} if step.unless_healthy else {}
         if step.action == "remove" and not step.decommission:
             options["config_dir"] = plan.desired.config_dir
-        yield _member(plan, id=step.remove, state="absent", **options)
+        yield _make_member_call(plan, id=step.remove, state="absent", **options)
     if step.decommission:
         only_if = {"last_index": step.last_index, "member_id": step.data_id, "unused": step.unused}
         yield Call("server", {**plan.server, "state": "absent", **only_if, **step.options})
     if step.add and not check_mode:
-        options = {"wait_timeout": min(plan.member["wait_timeout"], _STRANGERS)} if step.strangers else {}
-        joined = yield _member(plan, peer_urls=peer_urls, state=step.add, **options)
+        options = (
+            {"wait_timeout": min(plan.member["wait_timeout"], _UNKNOWN_MEMBER_WAIT_SECONDS)} if step.strangers else {}
+        )
+        joined = yield _make_member_call(plan, peer_urls=peer_urls, state=step.add, **options)
     if step.move and not check_mode:
         options = {"id": step.member_id, "peer_urls": peer_urls, "state": "learner" if step.promote else "voter"}
         # A server that needs no restart already listens at the new URLs, so the change causes no downtime.
-        yield _member(plan, **options, **({"allow_downtime": True} if step.action == "sync_files" else {}))
+        yield _make_member_call(plan, **options, **({"allow_downtime": True} if step.action == "sync_files" else {}))
     if plan.has_proxy and (step.starts_new_member or step.action == DESTROY):
         yield Call("proxy", {"service": f"{plan.desired.service}-proxy", "state": "absent"})
     return joined
 
 
-def _member(plan: HostPlan, **options: t.Any) -> Call:
+def _make_member_call(plan: HostPlan, **options: t.Any) -> Call:
     """Return a call of the module ``member`` with the plan's common options and these options."""
     return Call("member", {**plan.member, **options})
 
@@ -301,7 +305,7 @@ def _server_options(
         "snapshot_index": step.snapshot,
         "disarm": step.disarm,
         "peers": list(plan.peers),
-        "return_after": timing.return_after or _REPORT,
+        "return_after": timing.return_after or _PROGRESS_INTERVAL_SECONDS,
         "failed_peers": list(timing.failed_peers),
         "reason": step_text(dataclasses.replace(step, reason=step.reason.partition("; ")[0])),
     }

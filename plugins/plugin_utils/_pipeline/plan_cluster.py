@@ -43,7 +43,7 @@ from .._planner.plan import (
     Plan,
 )
 from .._planner.planner import members_text, plan, plan_text
-from .gather_clusters import Evaluate, gather, is_complete, read_spec, refuse
+from .gather_clusters import Evaluate, gather, is_complete, raise_if_invalid, read_spec
 from .prepare_tls import (
     OpenDirectory,
     keep_operator_files,
@@ -52,7 +52,7 @@ from .prepare_tls import (
     with_own_authorities,
     with_own_copies,
 )
-from .restore_source import SURVIVORS, find_source, names_file
+from .restore_source import SURVIVORS, find_source, is_snapshot_path
 from .split_by_host import (
     Cluster,
     collect_members,
@@ -120,16 +120,16 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     operation = RESTORE if fails_over else operation
     cluster = gather(name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds)
     if not cluster.specs:
-        refuse(cluster, cluster.errors)
+        raise_if_invalid(cluster, cluster.errors)
     if cluster.operation == DESTROY:
         refuse_unknown(cluster, run.hosts)
     inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
     cluster = with_own_copies(cluster, inventories - {""})
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
-        return _operate(cluster, run)
+        return _plan_operation(cluster, run)
     if fails_over:
-        refuse(cluster, check_failover(cluster.specs))
+        raise_if_invalid(cluster, check_failover(cluster.specs))
         # prefer a surviving host if the data is equal
         here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
@@ -144,16 +144,16 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         source = find_source(spec.restore, *places, cluster.owner, spec.backup_log_every)
         cluster = cluster._replace(source=source)
         if spec.restore_keys is not None:
-            return _operate(cluster, run)
+            return _plan_operation(cluster, run)
     if cluster.operation == SWITCHOVER:
-        refuse(cluster, check_switchover(cluster.specs))
+        raise_if_invalid(cluster, check_switchover(cluster.specs))
     refuse_shared_names(cluster, run.hosts)
-    return _converge(cluster, run, open_directory)
+    return _plan_with_desired_settings(cluster, run, open_directory)
 
 
-def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
+def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation."""
-    refuse(cluster, cluster.errors)
+    raise_if_invalid(cluster, cluster.errors)
     specs = connected(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
     running = [as_observed(desired, cluster.observed[host]) for host, desired in members.desired.items()]
@@ -163,24 +163,24 @@ def _operate(cluster: Cluster, run: Run) -> ClusterPlan:
     text = plan_text(cluster_plan, cluster_plan.warnings) if cluster.operation != USAGE else ""
     cluster = cluster._replace(specs=specs)
     hosts = [host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
-    return _parts(cluster, run, text, hosts)
+    return _make_cluster_plan(cluster, run, text, hosts)
 
 
-def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
+def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
     """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates."""
     now = dt.datetime.now(dt.timezone.utc)
     cluster, authorities_note = with_own_authorities(cluster, open_directory, check_mode=run.check_mode)
     if cluster.specs[0].datacenter:
-        cluster = cluster._replace(absent=tuple(in_datacenters(cluster.absent, run.variables["hostvars"])))
+        cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))
     others = elsewhere(cluster, run)
     secured, desired, cluster_plan, directory = prepare_tls(
         cluster, open_directory, now, others, check_mode=run.check_mode
     )
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs)
-    refuse(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
+    raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     notes = [
-        *unread_notes(cluster, run),
+        *note_unread_variable_files(cluster, run),
         *warnings(specs, voters_after(cluster) - len(cluster_plan.proxies)),
         *secured.notes,
         *filter(None, [authorities_note]),
@@ -199,10 +199,10 @@ def _converge(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> Clus
     # Later rounds only print a plan if something remains to be done.
     text = plan_text(cluster_plan, notes, diff=run.diff) if cluster_plan.turns or notes or not cluster.round else ""
     if install_only:
-        return _parts(cluster, run, text, list(map(without_turns, hosts)))
+        return _make_cluster_plan(cluster, run, text, list(map(without_turns, hosts)))
     ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
     done = done_text(cluster, desired, cluster_plan, run.variables) if ends else ""
-    return _parts(cluster, run, text, hosts, done)
+    return _make_cluster_plan(cluster, run, text, hosts, done)
 
 
 def _with_kept_names(
@@ -216,7 +216,9 @@ def _with_kept_names(
     )
 
 
-def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = "") -> ClusterPlan:
+def _make_cluster_plan(
+    cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = ""
+) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the parts of the hosts that have something to do.
 
     :param done: the summary to print after the last turn. If no host has anything to do, it is appended to ``text``.
@@ -235,7 +237,7 @@ def _parts(cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], d
     return ClusterPlan(text, parts, {plan.desired.host: list(plan.desired.client_urls) for plan in hosts})
 
 
-def unread_notes(cluster: Cluster, run: Run) -> list[str]:
+def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
     """Return a note for each variables file that Ansible does not read because the play is in another playbook."""
     return [
         f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
@@ -280,7 +282,9 @@ def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     unknown = sorted(set(cluster.specs[0].destroy) - cluster_names)
     if unknown:
         problem = f"there is no cluster {', '.join(unknown)}."
-        refuse(cluster, [ValidationError("etcd_destroy", problem, f"Use {', '.join(sorted(cluster_names))}.")])
+        raise_if_invalid(
+            cluster, [ValidationError("etcd_destroy", problem, f"Use {', '.join(sorted(cluster_names))}.")]
+        )
 
 
 def refuse_others(cluster: Cluster, run: Run) -> None:
@@ -289,12 +293,14 @@ def refuse_others(cluster: Cluster, run: Run) -> None:
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
     spec = cluster.specs[0]
-    if len(names) == 1 or not (spec.allow_data_loss or names_file(spec.restore)):
+    if len(names) == 1 or not (spec.allow_data_loss or is_snapshot_path(spec.restore)):
         return
     hosts = ",".join(known.host for known in selected if known.cluster == cluster.name)
     subject = "etcd_allow_data_loss" if spec.allow_data_loss else "etcd_restore"
     problem = f"this applies to a single cluster, but the run would restore {', '.join(names)}."
-    refuse(cluster, [ValidationError(subject, problem, f"To restore only {cluster.name}, add --limit {hosts}.")])
+    raise_if_invalid(
+        cluster, [ValidationError(subject, problem, f"To restore only {cluster.name}, add --limit {hosts}.")]
+    )
 
 
 def refuse_empty_keys(cluster: Cluster) -> None:
@@ -302,7 +308,9 @@ def refuse_empty_keys(cluster: Cluster) -> None:
     prefixes = cluster.specs[0].restore_keys
     if prefixes is not None and not (prefixes and all(prefixes)):
         remedy = "Set it to a key prefix, such as /app/. To restore everything, leave it out."
-        refuse(cluster, [ValidationError("etcd_restore_keys", "is empty, which would match every key.", remedy)])
+        raise_if_invalid(
+            cluster, [ValidationError("etcd_restore_keys", "is empty, which would match every key.", remedy)]
+        )
 
 
 def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
@@ -317,7 +325,7 @@ def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
                 problem = f"{namesake.name} is a member of the clusters {cluster.name} and {namesake.cluster}."
                 members = ",".join(member.host for member in cluster.specs)
                 remedy = f"To select only the member of {cluster.name}, add --limit {members}."
-                refuse(cluster, [ValidationError(variable, problem, remedy)])
+                raise_if_invalid(cluster, [ValidationError(variable, problem, remedy)])
 
 
 def voters_after(cluster: Cluster) -> int:
@@ -332,7 +340,7 @@ def voters_after(cluster: Cluster) -> int:
     return len([name for name in names if name not in cluster.specs[0].remove])
 
 
-def in_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
+def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
     """Yield the absent hosts with their ``datacenter`` filled in from the inventory."""
     for host in absent:
         yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))

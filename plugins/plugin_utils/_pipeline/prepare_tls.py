@@ -34,7 +34,7 @@ from .._planner.fencing import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
 from .._planner.upgrade_steps import plan_steps
-from .gather_clusters import is_complete, refuse
+from .gather_clusters import is_complete, raise_if_invalid
 from .split_by_host import Cluster
 
 OpenDirectory = t.Callable[[str], Directory]
@@ -75,9 +75,9 @@ def prepare_tls(
     schedules = cluster.operation == CONVERGE and not cluster.round
     timers = check_timers(cluster.specs, cluster.observed) if schedules else ()
     steps = [connected(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
-    refuse(cluster, [*cluster.errors, *check_steps(steps), *timers])
+    raise_if_invalid(cluster, [*cluster.errors, *check_steps(steps), *timers])
     errors, notes = check_own(cluster.specs, cluster.observed, now)
-    refuse(cluster, errors)
+    raise_if_invalid(cluster, errors)
     refuse_cut_off(cluster, change)
     spec = cluster.specs[0]
     directory = open_directory(spec.tls_dir)

@@ -40,20 +40,22 @@ from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
 
 LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
-_OF_CLUSTER = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
+_WITH_CLUSTER_ID = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
 _DAY = re.compile(r"\d{4}-\d\d-\d\d\Z")
-_LATER = 1e11  # seconds since the epoch
-_CLOCKS = 60.0  # how far the clocks of hosts may differ
-_UNWRITTEN = 3600.0  # A host may have read more of its WAL than it has archived. It archives the rest before a restore.
+_FAR_FUTURE_SECONDS = 1e11  # seconds since the epoch
+_MAX_CLOCK_SKEW_SECONDS = 60.0  # how far the clocks of hosts may differ
+_MAX_ARCHIVE_LAG_SECONDS = (
+    3600.0  # A host may have read more of its WAL than it has archived. It archives the rest before a restore.
+)
 
 HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller
 
 
-def names_file(setting: str) -> bool:
+def is_snapshot_path(setting: str) -> bool:
     """Return whether a value of ``etcd_restore`` is the path of a snapshot on the controller."""
-    setting = _parted(setting)[0]
+    setting = _split_cluster_id(setting)[0]
     word = setting.partition("@")[0]
-    return word not in ("", LATEST, SURVIVORS, RESTIC) and _moment_in(setting) is None
+    return word not in ("", LATEST, SURVIVORS, RESTIC) and _parse_point_in_time(setting) is None
 
 
 def moment_to_restore(setting: str) -> float | None:
@@ -61,19 +63,19 @@ def moment_to_restore(setting: str) -> float | None:
 
     Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future.
     """
-    setting = _parted(setting)[0]
+    setting = _split_cluster_id(setting)[0]
     with contextlib.suppress(ValueError):  # the plan reports an invalid time
-        return _LATER if setting == LATEST else moment_of(setting)
+        return _FAR_FUTURE_SECONDS if setting == LATEST else moment_of(setting)
     return None
 
 
-def _parted(setting: str) -> tuple[str, str]:
+def _split_cluster_id(setting: str) -> tuple[str, str]:
     """Split a value of ``etcd_restore`` into what to restore and the cluster ID after ``@``, which may be empty."""
-    match = _OF_CLUSTER.fullmatch(setting)
+    match = _WITH_CLUSTER_ID.fullmatch(setting)
     return (match[1], match[2]) if match else (setting, "")
 
 
-def _moment_in(setting: str) -> float | None:
+def _parse_point_in_time(setting: str) -> float | None:
     """Parse a point in time into seconds since the epoch. Return ``None`` if the string does not look like a time.
 
     :raises InvalidInput: the time does not exist or is ambiguous.
@@ -98,29 +100,33 @@ def find_source(
     # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
     temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
     passing = os.path.join(temporary, f"restore-{cluster.replace(os.sep, '_')}{mark_of(os.getppid())}", "restore.db")
-    setting, named = _parted(setting)
+    setting, named = _split_cluster_id(setting)
     if setting == SURVIVORS:
-        return _survivor(observed, passing, identity, named, now)
+        return _find_survivor_source(observed, passing, identity, named, now)
     wanted = Identity((named,)) if named else identity
     word, at, when = setting.partition("@")
     if word == RESTIC:
-        source = _stored(when if at else None, passing, now)
+        source = _make_restic_source(when if at else None, passing, now)
         foreign = f"{cluster} ({named})" if named and named not in identity.ids else ""
         return dataclasses.replace(source, identity=wanted, former_ids=identity.ids, foreign=foreign)
-    moment = None if setting == LATEST else _moment_in(setting)
+    moment = None if setting == LATEST else _parse_point_in_time(setting)
     if setting == LATEST or moment is not None:
         if setting == LATEST:
             _verify_readable(existing(directory))
         copied = kept_clusters(existing(directory), cluster)
-        kept = [*backups_on(observed), *_copies(copied)]
+        kept = [*backups_on(observed), *_list_newest_copies(copied)]
         owner, own = own_backups(wanted, kept)
-        found = candidates([*_on_hosts(cluster, observed), *_copied(cluster, copied)])
+        found = candidates([*_list_host_candidates(cluster, observed), *_list_copy_candidates(cluster, copied)])
         others = [each for each in found if not is_of(each.identity, owner)]
         asked_for = next((each for each in found if each not in others), None) if own else None
         if found and (asked_for is None or (identity.ids and not named and replaced(asked_for, others))):
             return Source(text=clusters_text(found, now))
         given = (own, observed, passing, now)
-        source = _latest(*given, log_every) if moment is None else _of_moment(moment, others, *given)
+        source = (
+            _find_latest_source(*given, log_every)
+            if moment is None
+            else _find_point_in_time_source(moment, others, *given)
+        )
         return _with_owner(source, cluster, identity, owner, others, now) if own else source
     if not setting:
         raise fatal("etcd_restore/empty")
@@ -133,10 +139,10 @@ def find_source(
         raise fatal("etcd_restore/unreadable", path=path, error=error.strerror) from error
     for candidate in snapshots(os.path.dirname(path)):
         if candidate.path == path:
-            text = _text(path, now - candidate.time, candidate.revision)
-            source = Source("controller", text, path, **_details(candidate))
+            text = _describe_snapshot(path, now - candidate.time, candidate.revision)
+            source = Source("controller", text, path, **_snapshot_fields(candidate))
             return _with_owner(source, candidate.cluster, identity, Kept((), (candidate,)).identity)
-    text = _text(path, now - file.st_mtime, 0)
+    text = _describe_snapshot(path, now - file.st_mtime, 0)
     return Source("controller", text, path, time=file.st_mtime, size=file.st_size, former_ids=identity.ids)
 
 
@@ -161,14 +167,14 @@ def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
                 yield host, backup
 
 
-def _copies(copied: t.Iterable[Kept]) -> t.Iterator[HostBackup]:
+def _list_newest_copies(copied: t.Iterable[Kept]) -> t.Iterator[HostBackup]:
     """Yield the newest snapshot copy on the controller for each cluster with this name, paired with an empty host."""
     for kept in copied:
         for newest in kept.snapshots[:1]:
-            yield "", ObservedBackup(newest.path, newest.member, **_details(newest), identity=kept.identity)
+            yield "", ObservedBackup(newest.path, newest.member, **_snapshot_fields(newest), identity=kept.identity)
 
 
-def _details(taken: Snapshot | ObservedBackup) -> dict[str, t.Any]:
+def _snapshot_fields(taken: Snapshot | ObservedBackup) -> dict[str, t.Any]:
     """Return the time, revision, version and size of a snapshot, as keyword arguments."""
     return {name: getattr(taken, name) for name in ("time", "revision", "version", "size")}
 
@@ -184,14 +190,14 @@ def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identi
     return owner, [pair for pair in kept if is_of(pair[1].identity, owner)]
 
 
-def _on_hosts(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
+def _list_host_candidates(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
     """Yield a candidate for each backup on the hosts, with the time range that the backup covers."""
     for _host, backup in backups_on(observed):
         times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
         yield Candidate(cluster, backup.identity, min(times, default=0.0), max(times, default=0.0), backup.revision)
 
 
-def _copied(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
+def _list_copy_candidates(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
     """Yield a candidate for each cluster that has snapshot copies on the controller, with their time range."""
     for kept in copied:
         if kept.snapshots:
@@ -226,23 +232,25 @@ def _with_owner(
     )
 
 
-def _stored(when: str | None, passing: str, now: float) -> Source:
+def _make_restic_source(when: str | None, passing: str, now: float) -> Source:
     """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``."""
     if when is None:
         return Source("restic", "the newest snapshot and WAL archive in the restic repository", passing, time=now)
-    moment = _moment_in(when)
+    moment = _parse_point_in_time(when)
     if moment is None:
         raise fatal("etcd_restore/time", when=when)
     return Source("restic", f"{moment_text(moment)}, from the restic repository", passing, time=moment, moment=moment)
 
 
-def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, now: float, log_every: str) -> Source:
+def _find_latest_source(
+    own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, now: float, log_every: str
+) -> Source:
     """Return the source with the newest state: a snapshot on a host or the controller, or a WAL archive that is newer.
 
     The source has no ``kind`` if the cluster has no backup.
     """
     newest = newest_snapshot(own, now)
-    former = _hosts_of_former_cluster(observed, _LATER)
+    former = _find_hosts_that_missed_restore(observed, _FAR_FUTURE_SECONDS)
     archived = [
         ((backup.term, backup.reached), backup.moments[-1][1], host, backup)
         for host, backup in own
@@ -250,22 +258,24 @@ def _latest(own: t.Sequence[HostBackup], observed: ObservedHosts, passing: str, 
     ]
     if newest is None and not archived:
         return Source()
-    _state, until, host, backup = max(archived, key=_order, default=((), 0.0, "", ObservedBackup()))
+    _state, until, host, backup = max(archived, key=_candidate_sort_key, default=((), 0.0, "", ObservedBackup()))
     data = observed[host].data if host else None
     # A host without data has stopped archiving its WAL.
     reads = data is not None and data.initialised and not is_prepared(data.path)
-    unwritten = _CLOCKS
+    unwritten = _MAX_CLOCK_SKEW_SECONDS
     with contextlib.suppress(ValueError):  # archiving is off, or the plan reports the invalid value
         unwritten += seconds_of(log_every)
     is_live = reads and now - until < unwritten
-    if newest is None or (archived and _has_more(backup, newest[1], now if is_live else until, is_live=is_live)):
-        reached = _read_until(until, now) if reads else until
-        return dataclasses.replace(_archived(reached, host, backup, passing, now), moment=0.0)
+    if newest is None or (
+        archived and _is_archive_newer(backup, newest[1], now if is_live else until, is_live=is_live)
+    ):
+        reached = _estimate_read_time(until, now) if reads else until
+        return dataclasses.replace(_make_archive_source(reached, host, backup, passing, now), moment=0.0)
     host, backup = newest
-    text = _text(f"{backup.path} on {host}" if host else backup.path, now - backup.time, backup.revision)
+    text = _describe_snapshot(f"{backup.path} on {host}" if host else backup.path, now - backup.time, backup.revision)
     if not host:
-        return Source("controller", text, backup.path, **_details(backup))
-    return Source("file", text, passing, host, backup.path, **_details(backup))
+        return Source("controller", text, backup.path, **_snapshot_fields(backup))
+    return Source("file", text, passing, host, backup.path, **_snapshot_fields(backup))
 
 
 def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | None:
@@ -283,7 +293,7 @@ def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | Non
     return next(iter(sort_newest_first(by_host, age_of)), None)
 
 
-def _has_more(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is_live: bool) -> bool:
+def _is_archive_newer(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is_live: bool) -> bool:
     """Return whether a WAL archive that ends at ``until`` has a newer state than a snapshot.
 
     A live archive has everything, because the host writes what it has read before the archive is used.
@@ -297,12 +307,12 @@ def _has_more(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is
     return until > snapshot.time
 
 
-def _order(candidate: tuple[t.Any, ...]) -> tuple[t.Any, ...]:
+def _candidate_sort_key(candidate: tuple[t.Any, ...]) -> tuple[t.Any, ...]:
     """Return the sort key of a candidate: the tuple without its last element, the backup."""
     return candidate[:-1]
 
 
-def _of_moment(
+def _find_point_in_time_source(
     moment: float,
     others: t.Sequence[Candidate],
     own: t.Sequence[HostBackup],
@@ -317,39 +327,41 @@ def _of_moment(
 
     :raises InvalidInput: no host's WAL archive covers the point in time.
     """
-    former = _hosts_of_former_cluster(observed, moment)
+    former = _find_hosts_that_missed_restore(observed, moment)
     backups = [(host, backup) for host, backup in own if host not in former]
     hosts = [
         (backup.term, backup.reached, backup.time if backup.time <= moment else 0.0, host, backup)
         for host, backup in backups
-        if any(since <= moment < _read_until(until, now) + 1 for since, until in backup.moments)
+        if any(since <= moment < _estimate_read_time(until, now) + 1 for since, until in backup.moments)
     ]
     if not hosts:
         kept = restorable_text(span for _host, backup in backups for span in backup.moments)
         older = [other for other in others if other.first <= moment]
         kept += f" {_others_text(older, now, 'TIME@ID')}." if older else ""
         raise fatal("etcd_restore/moment", moment=moment_text(moment), kept=kept)
-    *_state, host, backup = max(hosts, key=_order)
-    return _archived(moment, host, backup, passing, now)
+    *_state, host, backup = max(hosts, key=_candidate_sort_key)
+    return _make_archive_source(moment, host, backup, passing, now)
 
 
-def _hosts_of_former_cluster(observed: ObservedHosts, moment: float) -> set[str]:
+def _find_hosts_that_missed_restore(observed: ObservedHosts, moment: float) -> set[str]:
     """Return the hosts that missed the cluster's last restore, and therefore archive the WAL of the previous cluster.
 
     The result is empty if that restore happened after ``moment``.
     """
-    data_by_host = _placed({host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id})
+    data_by_host = _without_staged_data(
+        {host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id}
+    )
     if max((data.restored for data in data_by_host.values()), default=0) > moment:
         return set()
-    return set(data_by_host) - set(_of_last_restore(data_by_host))
+    return set(data_by_host) - set(_without_data_before_restore(data_by_host))
 
 
-def _placed(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
+def _without_staged_data(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
     """Return the data by host without the staged data of an interrupted restore, unless there is no other data."""
     return {host: data for host, data in data_by_host.items() if not is_prepared(data.path)} or data_by_host
 
 
-def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
+def _without_data_before_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
     """Return the data by host without data from before the last restore. Without a restore, return all data."""
     ordered = sort_newest_first(data_by_host.values(), lambda data: Age(data.ids, RaftState(), data.restored))
     last = next(iter(ordered), None)
@@ -358,15 +370,15 @@ def _of_last_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[st
     return {host: data for host, data in data_by_host.items() if data.cluster_id == last.cluster_id}
 
 
-def _read_until(written: float, now: float) -> float:
+def _estimate_read_time(written: float, now: float) -> float:
     """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
 
     Returns ``now`` if the archive was written recently, and otherwise ``written``.
     """
-    return now if now - written < _UNWRITTEN else written
+    return now if now - written < _MAX_ARCHIVE_LAG_SECONDS else written
 
 
-def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, now: float) -> Source:
+def _make_archive_source(moment: float, host: str, backup: ObservedBackup, passing: str, now: float) -> Source:
     """Return the source that restores a point in time from the WAL archive on a host."""
     lowest, highest = backup.revisions
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
@@ -378,12 +390,12 @@ def _archived(moment: float, host: str, backup: ObservedBackup, passing: str, no
     )
 
 
-def _text(path: str, age: float, revision: int) -> str:
+def _describe_snapshot(path: str, age: float, revision: int) -> str:
     """Describe a snapshot by its path, its age, and its revision if that is known. ``age`` is in seconds."""
     return f"{path}, {duration_text(max(age, 0))} old" + (f", revision {revision:,}" if revision else "")
 
 
-def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: str, now: float) -> Source:
+def _find_survivor_source(observed: ObservedHosts, passing: str, cluster: Identity, named: str, now: float) -> Source:
     """Return the source for the data of the host with the most advanced WAL.
 
     Its ``kind`` is empty if no host has data.
@@ -401,13 +413,13 @@ def _survivor(observed: ObservedHosts, passing: str, cluster: Identity, named: s
     }
     if not data_by_host:
         return Source()
-    data_by_host = _placed(data_by_host)
-    owners = own_among(Identity(), map(_owner_of_data, data_by_host.values()))
+    data_by_host = _without_staged_data(data_by_host)
+    owners = own_among(Identity(), map(_identify_data, data_by_host.values()))
     if len(owners) > 1 and not named:
         listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
         raise fatal("etcd_restore/clusters", listed=listed)
     current = {host: data for host, data in data_by_host.items() if not _is_outdated(data, data_by_host.values())}
-    candidates = _of_last_restore(current)
+    candidates = _without_data_before_restore(current)
     host, data = max(candidates.items(), key=lambda item: (item[1].last_term, item[1].last_index or 0))
     text = f"the surviving data on {host} (term {data.last_term}, index {data.last_index:,})"
     remembered = cluster.ids if not set(data.ids).isdisjoint(cluster.ids) else ()
@@ -423,7 +435,7 @@ def _is_outdated(copy: ObservedData, everything: t.Iterable[ObservedData]) -> bo
     return copy.last_term == 1 and any(copy.former_end) and reached > copy.former_end
 
 
-def _owner_of_data(data: ObservedData) -> Identity:
+def _identify_data(data: ObservedData) -> Identity:
     """Return the identity of the cluster that the data belongs to: its cluster IDs and its peer addresses.
 
     Older releases of the collection did not record which IDs a cluster had before a restore. Such data is identified by

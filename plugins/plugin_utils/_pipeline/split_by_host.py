@@ -43,8 +43,8 @@ from .._planner.plan import (
 _LAST_ROUND = 7
 _LAST_ROUND_AFTER_COLD_START = 2
 # After a plan of these kinds, the cluster has a quorum and is planned again.
-_CONTINUED = ("cold-start", "certificates", RESTORE, SWITCHOVER)
-_OPTIONAL = (
+_KINDS_PLANNED_AGAIN = ("cold-start", "certificates", RESTORE, SWITCHOVER)
+_OPTIONAL_FIELD_GROUPS = (
     ("certificate_files", "certificates", "certificate_names"),
     ("operation", "local"),
 )
@@ -61,11 +61,11 @@ _TASKS = {
     "show_members": ("done",),
     "plan_again": ("again",),
 }
-_UNCHANGED = Secured((), Needed({}, {}))
-_USE_RESTIC = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
+_NO_TLS_CHANGES = Secured((), Needed({}, {}))
+_RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 # Options of the module ``server`` that are named like fields of ``MemberSpec``. No other module has the first group.
-_OF_SERVER = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
-_OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_OF_SERVER)
+_SERVER_ONLY_OPTIONS = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
+_SPEC_OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_SERVER_ONLY_OPTIONS)
 
 
 class Cluster(t.NamedTuple):
@@ -120,7 +120,7 @@ def host_plan(
     members: Members,
     *,
     at_once: bool,
-    secured: Secured = _UNCHANGED,
+    secured: Secured = _NO_TLS_CHANGES,
 ) -> HostPlan:
     """Return what a host needs of its cluster's plan.
 
@@ -152,9 +152,9 @@ def host_plan(
         kind=cluster_plan.kind,
         length=len(cluster_plan.turns),
         round=cluster.round,
-        again=planned_again(cluster_plan, cluster, unfinished=unfinished),
+        again=hosts_needed_for_next_round(cluster_plan, cluster, unfinished=unfinished),
         steps=tuple(steps),
-        upgrade=_step_of_upgrade(cluster),
+        upgrade=_find_upgrade_step(cluster),
         releases=tuple(new_releases(desired, cluster_plan, cluster, replaces=replaces)),
         # The settings are in the desired environment.
         spec={name: value for name, value in encode(spec).items() if name != "settings"},
@@ -181,7 +181,7 @@ def host_plan(
             "wait_timeout": spec.gate_timeout,
         },
         **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
-        **_operation(cluster_plan.kind, spec, desired, cluster, members, login, others),
+        **_operation_fields(cluster_plan.kind, spec, desired, cluster, members, login, others),
         proxy=runs_proxy,
         users=spec.manages_users and desired.host == first_member,
         users_through=first_member,
@@ -208,7 +208,7 @@ def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
     return any(change.key == "version" for step in steps for change in step.changes)
 
 
-def _step_of_upgrade(cluster: Cluster) -> tuple[str, ...]:
+def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
     """Return the cluster's minor version and the target release of this step, in an upgrade over several steps.
 
     For any other plan, the result is an empty tuple.
@@ -244,7 +244,7 @@ def new_releases(
             yield {"version": spec.version, "release": path, "sources": sources}
 
 
-def _operation(
+def _operation_fields(
     kind: str,
     spec: MemberSpec,
     desired: Desired,
@@ -285,7 +285,7 @@ def _operation(
     urls = [desired, *(member for member in members.desired.values() if member.host != desired.host)]
     wal_dir = desired.environment.get("ETCD_WAL_DIR", "")
     options = {
-        **{name: value for name, value in server_options(spec, desired).items() if name not in _OF_SERVER},
+        **{name: value for name, value in server_options(spec, desired).items() if name not in _SERVER_ONLY_OPTIONS},
         **login,
         "endpoints": [member.client_urls[0] for member in urls if member.name not in spec.remove],
         "cluster": cluster.name,
@@ -369,7 +369,7 @@ def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
     """Return the options of the module ``server`` that are the same in every turn, without empty values."""
     options = {
         **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
-        **{name: getattr(spec, name) for name in _OPTIONS},
+        **{name: getattr(spec, name) for name in _SPEC_OPTIONS},
         **connect_options(vars(spec)),
         "owner": spec.user,
     }
@@ -423,12 +423,12 @@ def tasks_of(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str,
     for file, fields in _TASKS.items():
         if file == "turn":
             turns = max((part["length"] for part in parts), default=0)
-            yield from ({"tasks": _tasks_of_turn(parts, number), "turn": number} for number in range(turns))
+            yield from ({"tasks": _choose_turn_task_file(parts, number), "turn": number} for number in range(turns))
         elif any(part.get(field) for part in parts for field in fields):
             yield {"tasks": file}
 
 
-def _tasks_of_turn(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
+def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
     """Return the name of the task file for a turn.
 
     That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` if hosts must wait for each other, and
@@ -446,13 +446,13 @@ def result_of(plan: HostPlan) -> dict[str, t.Any]:
 
     The additional key ``restic`` says whether the host needs restic.
     """
-    unused = {name for names in _OPTIONAL if not getattr(plan, names[0]) for name in names}
-    uses_restic = plan.schedule.get("every") or any(step.get("action") in _USE_RESTIC for step in plan.steps)
+    unused = {name for names in _OPTIONAL_FIELD_GROUPS if not getattr(plan, names[0]) for name in names}
+    uses_restic = plan.schedule.get("every") or any(step.get("action") in _RESTIC_ACTIONS for step in plan.steps)
     restic = bool(plan.spec["backup_restic"] and uses_restic)
     return {**{name: value for name, value in encode(plan).items() if name not in unused}, "restic": restic}
 
 
-def planned_again(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
+def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
     These are the hosts that act in this plan. The number of rounds is limited, so that a run does not keep restarting a
@@ -466,7 +466,7 @@ def planned_again(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> 
     # A new cluster starts without its standby members.
     unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
     again = (unfinished and cluster.round < _LAST_ROUND) or (
-        cluster_plan.kind in _CONTINUED and cluster.round < _LAST_ROUND_AFTER_COLD_START
+        cluster_plan.kind in _KINDS_PLANNED_AGAIN and cluster.round < _LAST_ROUND_AFTER_COLD_START
     )
     return tuple(sorted({step.host for turn in cluster_plan.turns for step in turn.steps})) if again else ()
 

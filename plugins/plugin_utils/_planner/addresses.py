@@ -29,7 +29,7 @@ def address_warnings(
     }
     for desired in desired_hosts:
         system = observed[desired.host].system
-        yield from _temporary(desired, system, refused=bool(strict - {desired.host}))
+        yield from _warn_of_temporary_addresses(desired, system, refused=bool(strict - {desired.host}))
         listens_on = {host for host, _port in listen_addresses(desired.unit, desired.environment)}
         served = system.addresses if listens_on & {"0.0.0.0", "::"} else listens_on
         if desired.host in new and any(ip.is_global for ip in map(ip_of, served) if ip is not None):
@@ -41,7 +41,7 @@ def address_warnings(
         )
 
 
-def _temporary(desired: Desired, system: ObservedSystem, *, refused: bool) -> t.Iterator[str]:
+def _warn_of_temporary_addresses(desired: Desired, system: ObservedSystem, *, refused: bool) -> t.Iterator[str]:
     """Yield a warning if a member serves at a temporary IPv6 address, or would be rejected when connecting from one.
 
     :param refused: whether peers only accept connections from the addresses in the member's certificate.

@@ -25,9 +25,11 @@ from .._desired.variables import CONTAINERS
 
 # These settings are not compared. Different directories are refused elsewhere, and the server may spell the same
 # directory in another way.
-_SAME = ("ETCD_CONFIG_FILE", "ETCD_DATA_DIR", "ETCD_WAL_DIR")
-_LOCAL = "http://localhost:1"  # stands in for an unset URL: by default, etcd listens on localhost or not at all
-_MEANINGS = {
+_UNCOMPARED_SETTINGS = ("ETCD_CONFIG_FILE", "ETCD_DATA_DIR", "ETCD_WAL_DIR")
+_DEFAULT_LISTEN_URL = (
+    "http://localhost:1"  # stands in for an unset URL: by default, etcd listens on localhost or not at all
+)
+_LOSS_DESCRIPTIONS = {
     "Exec": "is no longer run",
     "Standard": "the journal; nothing more is written to this file",
     NETWORK: "can only reach it at the address of the host",
@@ -45,22 +47,25 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
     changes = [] if before == after else [Change("version", str(before), str(after))]
     for variable in sorted({*running, *desired.environment}):
         name = NAMES.get(variable)
-        if name is None or variable in _SAME or variable.startswith(BOOTSTRAP):
+        if name is None or variable in _UNCOMPARED_SETTINGS or variable.startswith(BOOTSTRAP):
             continue
         values = running.get(variable), desired.environment.get(variable)
         if in_effect(name, values[0], before) != in_effect(name, values[1], after):
-            wider = " (now reachable from other machines)" if _is_opened(variable, *values) else ""
+            wider = " (now reachable from other machines)" if _becomes_reachable(variable, *values) else ""
             changes.append(Change(variable, values[0], None if values[1] is None else f"{values[1]}{wider}"))
-    return (*changes, *_lost_surroundings(desired, observed))
+    return (*changes, *_find_lost_features(desired, observed))
 
 
-def _is_opened(variable: str, before: str | None, after: str | None) -> bool:
+def _becomes_reachable(variable: str, before: str | None, after: str | None) -> bool:
     """Return whether a listen URL setting changes from loopback addresses only to an externally reachable address."""
-    places = [[host for host, _port in listen_addresses("", {variable: urls or _LOCAL})] for urls in (before, after)]
+    places = [
+        [host for host, _port in listen_addresses("", {variable: urls or _DEFAULT_LISTEN_URL})]
+        for urls in (before, after)
+    ]
     return all(map(is_loopback, places[0])) and not all(map(is_loopback, places[1]))
 
 
-def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
+def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
     """Yield a change for each feature of the current unit or container that the new unit does not keep.
 
     Examples are unit directives, an HTTP proxy and the container engine's log.
@@ -70,7 +75,7 @@ def _lost_surroundings(desired: Desired, observed: ObservedHost) -> t.Iterator[C
         return
     after = directives(desired.unit)
     for name, values in without(process.surroundings, after).items():
-        meaning = next((meaning for kind, meaning in _MEANINGS.items() if name.startswith(kind)), None)
+        meaning = next((meaning for kind, meaning in _LOSS_DESCRIPTIONS.items() if name.startswith(kind)), None)
         yield Change(name, ", ".join(values), meaning or ", ".join(after.get(name, ())) or None)
     if process.proxy:
         yield Change("proxy", process.proxy, "members reach each other directly")
@@ -134,7 +139,7 @@ def differences(
         yield f"it is listed as {member.name}, as other members are, not as {desired.name}", SHARED_NAME_REMEDY
     elif member.name != desired.name:
         yield f"it is listed as {member.name}, not as {desired.name}", f"Set etcd_name to {member.name}."
-    yield from _other_urls(desired, member, observed)
+    yield from _compare_urls(desired, member, observed)
     owner = next(
         (directory.owner for directory in observed.directories if directory.path == observed.data.path), desired.user
     )
@@ -144,14 +149,14 @@ def differences(
         yield f"its data belongs to {owner}, not to {desired.user}", remedy
 
 
-def _other_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
+def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
     """Yield a (problem, remedy) pair if the member's listed peer URLs or client URLs are not the desired URLs."""
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),
         ("client", member.client_urls, desired.client_urls, "etcd_client_port"),
     ):
         # URLs that other machines cannot use may be replaced, and a machine may have new addresses.
-        listed = [url for url in urls if not unreachable(host_of(url)) and not _has_left(observed, url)]
+        listed = [url for url in urls if not unreachable(host_of(url)) and not _has_lost_address(observed, url)]
         if set(listed) <= set(expected):
             continue
         remedy = f"Set etcd_address and {port} to match the member list."
@@ -183,6 +188,6 @@ def _without_scheme(url: str) -> str:
     return url.partition("://")[2]
 
 
-def _has_left(observed: ObservedHost, url: str) -> bool:
+def _has_lost_address(observed: ObservedHost, url: str) -> bool:
     """Return whether a host's server is down and the host no longer has the address in the URL."""
     return observed.process is None and bool(unassigned_addresses([(host_of(url), 0)], observed.system.addresses))

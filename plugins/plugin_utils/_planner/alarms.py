@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import NOSPACE, Member
-from .data_directory import space_of
+from .data_directory import make_space
 from .draft import amend_step, make_step
 from .messages import Message, PlanWarning
 from .plan import Turn
@@ -74,6 +74,6 @@ def _describe_full_hosts(view: ClusterView) -> t.Iterator[str]:
     for desired in view.desired:
         local = view.observed[desired.host].local
         if local is not None and local.status is not None:
-            space = space_of(local.status.db_size, desired.environment)
+            space = make_space(local.status.db_size, desired.environment)
             if not space.has_room:
                 yield f"{desired.host} ({space})"

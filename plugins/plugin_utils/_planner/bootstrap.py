@@ -73,7 +73,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
     if not view.desired:
         return Draft(view, "nothing", messages=[PlanNote("all hosts are in etcd_remove_members")])
     raise_if_refused(view, _check_all_hosts_present(view, "a bootstrap"))
-    raise_if_refused(view, _check_registry(view))
+    raise_if_refused(view, _check_discovery_service(view))
     token = view.options.token or _find_token_in_progress(view) or fresh_token(view.options.cluster, view.observed)
     steps = []
     for desired in view.desired:
@@ -145,7 +145,7 @@ def _check_all_hosts_present(view: ClusterView, what: str) -> t.Iterator[Refusal
         yield Refusal.of("hosts-missing/start", missing.host, why=missing.why, what=what)
 
 
-def _check_registry(view: ClusterView) -> t.Iterator[Refusal]:
+def _check_discovery_service(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse a first start by discovery without a discovery service. A formed cluster no longer needs the service."""
     hosts = [desired.host for desired in view.desired if desired.bootstrap == "discovery" and not desired.registry]
     if hosts:

@@ -14,10 +14,10 @@ from .adoption import has_to_move
 from .plan import condition
 from .refusals import Refusal
 
-_STATES = {"absent": "missing", "empty": "empty", "incomplete": "missing its WAL"}
+_STATE_DESCRIPTIONS = {"absent": "missing", "empty": "empty", "incomplete": "missing its WAL"}
 
 
-def space_of(size: int, environment: t.Mapping[str, str]) -> Space:
+def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
     """Return a ``Space`` that compares a database of ``size`` bytes with the quota in a server's environment."""
     return Space(size, int(environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
 
@@ -35,7 +35,7 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
 
 def describe_missing_data(data: ObservedData) -> str:
     """Describe a data directory that has no data."""
-    state = f"{data.path} is {_STATES.get(data.state, data.state)}"
+    state = f"{data.path} is {_STATE_DESCRIPTIONS.get(data.state, data.state)}"
     return f"{state}, but {describe_doubtful_data(data)}" if data.moves else state
 
 

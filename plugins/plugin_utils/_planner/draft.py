@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._cluster.quorum import joined_cluster
 from ...module_utils._core.model import Change, Desired, FenceRecord, Member
 from .messages import Message, PlanWarning
-from .plan import Step, Turn, drift, pending
+from .plan import Step, Turn, find_file_changes, pending
 from .version_checks import forgets_promotions
 from .versions import VersionPath
 from .view import ClusterView
@@ -48,7 +48,7 @@ def make_step(
     """Return a step that lists its changes: by default, the differences between the host and the desired state."""
     observed = view.observed[desired.host]
     if changes is None:
-        changes = pending(desired, observed) or drift(desired, observed)
+        changes = pending(desired, observed) or find_file_changes(desired, observed)
     return Step(desired.host, action, reason, changes, **fields)
 
 

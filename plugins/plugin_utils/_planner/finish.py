@@ -20,7 +20,7 @@ from .start_checks import check_start
 from .versions import VersionPath
 from .view import ClusterView
 
-_UNUSED = "the package's unused etcd is stopped and disabled, and its data moved aside"
+_UNUSED_SERVER_REASON = "the package's unused etcd is stopped and disabled, and its data moved aside"
 
 
 def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
@@ -59,7 +59,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
 def _free_proxy_ports(view: ClusterView) -> list[Turn]:
     """Return a list with the turn that removes unused servers from proxy hosts, or an empty list."""
     hosts = [host for host in view.unused if host in view.proxies]
-    steps = tuple(Step(host, "remove", _UNUSED, decommission=True, unused=True) for host in hosts)
+    steps = tuple(Step(host, "remove", _UNUSED_SERVER_REASON, decommission=True, unused=True) for host in hosts)
     return [Turn(steps, "proxies need the ports of unused servers")] if steps else []
 
 
@@ -76,7 +76,7 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
         address = host_of(view.get_desired(step.host).peer_urls[0])
         step = dataclasses.replace(step, reason=f"{step.reason}, at {address}")
     if step.host in view.unused and step.starts:
-        reason = f"{step.reason}; {_UNUSED}" if step.remove else _UNUSED
+        reason = f"{step.reason}; {_UNUSED_SERVER_REASON}" if step.remove else _UNUSED_SERVER_REASON
         return dataclasses.replace(step, reason=reason, decommission=True, last_index=None, unused=True)
     if step.action not in ("start", "restart"):
         return step

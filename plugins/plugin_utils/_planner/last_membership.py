@@ -35,7 +35,7 @@ def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
 
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
     """Return the members whose data these hosts have, with their peer URLs if a WAL contains the URLs."""
-    urls = _read_peer_urls_from_log(view)
+    urls = _read_peer_urls_from_wal(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
     return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
 
@@ -45,7 +45,7 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
 
     If no member list contains a member, the URLs in its last configuration are used.
     """
-    listed = _read_peer_urls_from_log(view)
+    listed = _read_peer_urls_from_wal(view)
     listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
     moved = {}
     for desired in with_data:
@@ -105,6 +105,6 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
     return expected_id in {view.observed[other.host].data.cluster_id for other in view.desired}
 
 
-def _read_peer_urls_from_log(view: ClusterView) -> dict[str, tuple[str, ...]]:
+def _read_peer_urls_from_wal(view: ClusterView) -> dict[str, tuple[str, ...]]:
     """Return the peer URLs by member ID from the newest WAL. The result is empty if no WAL was read."""
     return max((host.data for host in view.observed.values()), key=log_end).peer_urls

@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import Desired, Member
 from ...module_utils._core.text import variable_option
-from .plan import present_name
+from .plan import find_current_name
 from .refusals import Refusal
 from .view import ClusterView
 
@@ -79,7 +79,7 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
     return {
         desired.host: desired.name
         if desired.host in copies
-        else present_name(desired, view.observed[desired.host], matched.get(desired.host))
+        else find_current_name(desired, view.observed[desired.host], matched.get(desired.host))
         for desired in view.desired
     }
 

@@ -18,10 +18,10 @@ from .lost_data import LostMembers, find_lost_data, refuse_lost_data
 from .matching import replace_option
 from .messages import Message, PlanWarning
 from .pending_changes import PendingChanges
-from .plan import Step, condition, drift
+from .plan import Step, condition, find_file_changes
 from .refusals import Refusal
 from .version_checks import find_cluster_version, forgets_promotions
-from .versions import PROMOTES
+from .versions import MIN_VERSION_FOR_PROMOTION
 from .view import ClusterView
 
 
@@ -104,8 +104,9 @@ def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.It
     observed = view.observed[desired.host]
     if member.is_learner and not desired.stands_by and forgets_promotions(view):
         yield PlanWarning(
-            f"{desired.name} stays a learner, since a member runs a version before {PROMOTES} that would forget "
-            f"its promotion: upgrade all members, or add it again as a voter: {replace_option(view, desired)}"
+            f"{desired.name} stays a learner, since a member runs a version before {MIN_VERSION_FOR_PROMOTION} that "
+            "would forget its promotion: upgrade all members, or add it again as a voter: "
+            f"{replace_option(view, desired)}"
         )
     is_started = observed.process is None or _needs_promotion(view, desired, member)
     if observed.process is None and observed.service.away:
@@ -158,7 +159,7 @@ def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step
     is_joining = observed.files.bootstrap is not None
     if is_joining and not (member.started and view.is_healthy(desired.host)):
         return make_step(view, desired, "start", "is running, but has not joined yet", member_id=member.id)
-    changes = drift(desired, observed)
+    changes = find_file_changes(desired, observed)
     if view.is_healthy(desired.host) and (is_joining or observed.files.previous or changes):
         reason = "has joined" if is_joining else "only files differ"
         return make_step(view, desired, "sync_files", reason, changes=changes, member_id=member.id)

@@ -28,7 +28,7 @@ from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
 from .fencing import fencing_drift
 
-_PRIVATE = "0700"
+_PRIVATE_MODE = "0700"
 
 # The operations of a run. Except for CONVERGE, an operation's name is also the ``kind`` of its plan.
 CONVERGE, BACKUP, DEFRAGMENT, RESTORE, DESTROY = "converge", "backup", "defragment", "restore", "destroy"
@@ -398,12 +398,12 @@ _CORRECTIONS = {
 }
 
 
-def correction_of(unsafe: UnsafePath) -> Change:
+def make_correction(unsafe: UnsafePath) -> Change:
     """Return the change that protects a path from other users."""
     return Change(unsafe.path, unsafe.reason, _CORRECTIONS.get(unsafe.correction))
 
 
-def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
+def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     """Return the differences between the host's files and the desired files. Correcting the files needs no restart."""
     changes: list[Change] = []
     if observed.files.environment is not None:
@@ -417,11 +417,13 @@ def drift(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     places = (desired.data_dir, desired.environment.get("ETCD_WAL_DIR", ""))
     for directory in observed.directories if observed.data.initialised else ():
         owner = desired.user or directory.owner
-        if directory.path in places and (directory.owner, directory.mode) != (owner, _PRIVATE):
-            changes.append(Change(directory.path, f"{directory.mode} of {directory.owner}", f"{_PRIVATE} of {owner}"))
+        if directory.path in places and (directory.owner, directory.mode) != (owner, _PRIVATE_MODE):
+            changes.append(
+                Change(directory.path, f"{directory.mode} of {directory.owner}", f"{_PRIVATE_MODE} of {owner}")
+            )
     if observed.service.enabled != desired.enabled:
         changes.append(Change("enabled", str(observed.service.enabled).lower(), str(desired.enabled).lower()))
-    changes += [correction_of(unsafe) for unsafe in observed.unsafe_paths if unsafe.correction in _CORRECTIONS]
+    changes += [make_correction(unsafe) for unsafe in observed.unsafe_paths if unsafe.correction in _CORRECTIONS]
     if not observed.files.guarded:
         changes.append(Change("package managers and needrestart", "may restart the server", "prevented"))
     if not observed.files.away:
@@ -464,7 +466,7 @@ def with_name(desired: Desired, name: str) -> Desired:
     return dataclasses.replace(desired, name=name, environment=environment)
 
 
-def present_name(desired: Desired, observed: ObservedHost, member: Member | None) -> str:
+def find_current_name(desired: Desired, observed: ObservedHost, member: Member | None) -> str:
     """Return the current name of a host's member: from the member list, else its configuration, else as desired."""
     if member is not None and member.name:
         return member.name

@@ -15,7 +15,7 @@ from .refusals import Refusal
 
 # The SELinux types of binaries that systemd runs as services, in addition to the *_exec_t types that policies define
 # for services. systemd runs other types, such as etc_t and lib_t, in its own domain, which may not access etcd's data.
-_PROGRAMS = ("bin_t", "usr_t")
+_EXECUTABLE_TYPES = ("bin_t", "usr_t")
 
 
 def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
@@ -38,7 +38,7 @@ def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message
         place = posixpath.dirname(place)
     label = policy.labels.get(place, "bin_t")
     directory = posixpath.dirname(desired.release) if desired.managed_release else desired.release
-    if label not in _PROGRAMS and not label.endswith("_exec_t"):
+    if label not in _EXECUTABLE_TYPES and not label.endswith("_exec_t"):
         yield Refusal.of(
             "program-not-allowed", desired.host, program=program, place=place, label=label, directory=directory
         )

@@ -164,14 +164,14 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
     on_machines: dict[str, list[Place]] = {}
     for place in places:
         on_machines.setdefault(place.machine, []).append(place)
-    machines = [_Machine(tuple(each), _reason(each, selected)) for each in on_machines.values()]
+    machines = [_Machine(tuple(each), _find_reboot_reason(each, selected)) for each in on_machines.values()]
     order = sorted((machine for machine in machines if machine.reason), key=lambda machine: machine.rank)
     groups = dict.fromkeys(group for place in places for group in place.groups)
     refused: dict[Group, PlanRefused] = {}
     while True:
         # If one cluster refuses a machine, the machine does not reboot for the other clusters on it either.
         order = [machine for machine in order if not machine.groups & refused.keys()]
-        found = {group: _refusal(group, order, places, with_tasks) for group in groups if group not in refused}
+        found = {group: _check_group(group, order, places, with_tasks) for group in groups if group not in refused}
         if not any(found.values()):
             break
         refused.update({group: refusal for group, refusal in found.items() if refusal is not None})
@@ -180,19 +180,25 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
     for machine in order:
         if machine is not controller or with_tasks:
             turns[machine] = 1 + max((turns[other] for other in turns if other.groups & machine.groups), default=0)
-    lines = [_text(group, machines, turns, selected, controller) for group in groups if group not in refused]
+    lines = [
+        _format_group_plan(group, machines, turns, selected, controller) for group in groups if group not in refused
+    ]
     if controller is not None:
         host, command = controller.places[0].host, _by_hand(controller, places)
         lines.append(f"  note: {host} runs Ansible. Once this run has ended, reboot it there as root: {command}")
     return Reboots(
-        steps={place.host: _step(place, machine, turns, places) for machine in turns for place in machine.acting},
+        steps={
+            place.host: _make_reboot_step(place, machine, turns, places)
+            for machine in turns
+            for place in machine.acting
+        },
         text="\n".join(lines),
         refused={place.host: refused[group] for place in places for group in place.groups if group in refused},
         turns=max(turns.values(), default=0),
     )
 
 
-def _reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
+def _find_reboot_reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
     """Return why the machine with these hosts reboots, or an empty string if it does not reboot.
 
     A machine whose member another run has drained always reboots, even if it is not selected.
@@ -206,7 +212,7 @@ def _reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
     return "; ".join(reasons) or ("is selected" if named else "")
 
 
-def _refusal(
+def _check_group(
     group: Group, order: t.Sequence[_Machine], places: t.Sequence[Place], with_tasks: bool
 ) -> PlanRefused | None:
     """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can."""
@@ -218,7 +224,7 @@ def _refusal(
     )
     going = [machine for machine in machines if machine is not controller]
     for machine in going:
-        _refuse_shared(machine, group, refusals)
+        _refuse_shared_machine(machine, group, refusals)
     if group.is_cluster:
         own = [place for place in places if group in place.groups]
         _refuse_members(group, machines if with_tasks or is_alone else going, own, refusals)
@@ -239,13 +245,13 @@ def _by_hand(controller: _Machine, places: t.Sequence[Place]) -> str:
     In a cluster of two members, the quorum gate never passes, so the command is a plain ``reboot``.
     """
     for group in controller.groups:
-        members = _members(place for place in places if group in place.groups)
+        members = _list_members(place for place in places if group in place.groups)
         if group.is_cluster and len(members) == 2:
             return "reboot"
     return controller.by_hand
 
 
-def _refuse_shared(machine: _Machine, group: Group, refusals: Refusals) -> None:
+def _refuse_shared_machine(machine: _Machine, group: Group, refusals: Refusals) -> None:
     """Add a refusal if the machine also runs an etcd server outside this run, unless downtime is allowed."""
     processes = [place.observed.process for place in machine.places if place.has_member]
     known = {process.pid for process in processes if process is not None}
@@ -271,7 +277,7 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
     if machines and len(clusters) > 1:
         refusals.extend([refuse_several_clusters(group.title, clusters, (place.observed for place in own))])
         return
-    members = _members(own)
+    members = _list_members(own)
     formed = [place for place in own if place.observed.data.initialised]
     if not members:
         if machines and len(formed) > 1 and all(place.is_down for place in formed) and not group.allow_downtime:
@@ -299,19 +305,21 @@ def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequenc
         down -= {ids[place.host] for place in here}
 
 
-def _members(own: t.Iterable[Place]) -> tuple[Member, ...]:
+def _list_members(own: t.Iterable[Place]) -> tuple[Member, ...]:
     """Return the members that the servers on these hosts list, if these servers have a quorum."""
     return listed_members((place.observed for place in own), with_quorum=True)
 
 
-def _step(place: Place, machine: _Machine, turns: t.Mapping[_Machine, int], places: t.Sequence[Place]) -> Reboot:
+def _make_reboot_step(
+    place: Place, machine: _Machine, turns: t.Mapping[_Machine, int], places: t.Sequence[Place]
+) -> Reboot:
     """Return a host's part of a reboot: its turn, the hosts to wait for, and the possible new leaders."""
     turn = turns[machine]
     before = [other for other in turns if other.groups & machine.groups and turns[other] < turn]
     later = {other.observed.data.member_id for each, number in turns.items() if number > turn for other in each.places}
     clusters = {group for group in place.groups if group.is_cluster}
     own = [other for other in places if clusters.intersection(other.groups)]  # a learner lists no members
-    others = [member for member in _members(own) if member.id != place.observed.data.member_id]
+    others = [member for member in _list_members(own) if member.id != place.observed.data.member_id]
     return Reboot(
         turn=turn,
         reason=machine.reason,
@@ -324,7 +332,7 @@ def _step(place: Place, machine: _Machine, turns: t.Mapping[_Machine, int], plac
     )
 
 
-def _text(
+def _format_group_plan(
     group: Group,
     machines: t.Sequence[_Machine],
     turns: t.Mapping[_Machine, int],

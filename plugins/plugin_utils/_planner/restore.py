@@ -16,7 +16,7 @@ from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.text import variable_option
 from ...module_utils._core.version import Version
 from .bootstrap import fresh_token
-from .data_directory import space_of
+from .data_directory import make_space
 from .draft import Draft
 from .fencing import find_latest_id
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused
@@ -131,7 +131,7 @@ def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterat
             own.update({"snapshot": source.place} if source.kind == "file" else {"keep": True})
         elif desired.host not in receiving:
             own["size"] = source.size
-        own["quota"] = space_of(0, desired.environment).quota
+        own["quota"] = make_space(0, desired.environment).quota
         steps.append(Step(desired.host, "prepare", "next to the current data", options={**common, **own}))
     yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
 

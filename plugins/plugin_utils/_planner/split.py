@@ -37,7 +37,7 @@ def group_by_cluster(
     :param peer_urls: the desired peer URLs of each host. If a single member is listed with the URLs of one host, other
         hosts with the same member have a copy of its data. They stay in the group, and are refused as copies.
     """
-    views = {host: view for host, each in observed.items() for view in [_view_of(each)] if view is not None}
+    views = {host: view for host, each in observed.items() for view in [_read_server_view(each)] if view is not None}
     homes = {frozenset(urls) for urls in peer_urls}
     groups: list[list[str]] = []
     for host, view in views.items():
@@ -65,7 +65,7 @@ def label_clusters(observed: t.Mapping[str, ObservedHost]) -> dict[str, str]:
     return labels
 
 
-def _view_of(observed: ObservedHost) -> _View | None:
+def _read_server_view(observed: ObservedHost) -> _View | None:
     """Return what a host's server reports about its cluster, or ``None`` if the server is down or has no quorum."""
     local = observed.local
     if local is None or local.status is None or local.members is None:

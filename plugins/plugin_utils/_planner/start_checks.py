@@ -17,9 +17,9 @@ from ...module_utils._core.settings.listen_addresses import (
 )
 from ...module_utils._core.settings.unit import conflicting_drop_ins
 from .adoption import separate_config_dir
-from .data_directory import space_of
+from .data_directory import make_space
 from .messages import Message, PlanWarning
-from .plan import RESTORE, Step, correction_of
+from .plan import RESTORE, Step, make_correction
 from .policy import check_policy
 from .refusals import Refusal
 from .view import ClusterView
@@ -96,8 +96,8 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
     size = sizes.get(desired.host, largest)
     hosts = [desired.host] if desired.host in sizes else sizes
     environments = [view.observed[host].environment for host in hosts]
-    current = [space_of(size, environment) for environment in environments if environment is not None]
-    space = space_of(size, desired.environment)
+    current = [make_space(size, environment) for environment in environments if environment is not None]
+    space = make_space(size, desired.environment)
     if size and not space.has_room and all(before.has_room for before in current):
         yield Refusal.of(
             "quota-exceeded",
@@ -111,7 +111,7 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
 
 def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[Message]:
     """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction."""
-    for change in map(correction_of, observed.unsafe_paths):
+    for change in map(make_correction, observed.unsafe_paths):
         if step.action != RESTORE and change.after and (step.starts_new_member or change not in step.changes):
             yield PlanWarning(f"{step.host}: {change}")
 

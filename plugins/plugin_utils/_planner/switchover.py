@@ -21,7 +21,7 @@ from .messages import PlanNote, raise_if_refused, refused, select_refusals
 from .plan import SWITCHOVER, Step
 from .refusals import Refusal
 from .restarts import restart_healthy_members
-from .versions import REPLAYS_REMOVALS, hosts_that_fail_after_removal
+from .versions import MIN_VERSION_FOR_REMOVAL, hosts_that_fail_after_removal
 from .view import ClusterView
 
 
@@ -38,7 +38,7 @@ def draft_switchover(view: ClusterView) -> Draft:
     raise_if_refused(view, _check_readiness(view, coming, listed))
     unsafe = ", ".join(hosts_that_fail_after_removal(view.observed))
     if unsafe:
-        refusal = Refusal.of("datacenter-not-ready/version", datacenter, hosts=unsafe, version=REPLAYS_REMOVALS)
+        refusal = Refusal.of("datacenter-not-ready/version", datacenter, hosts=unsafe, version=MIN_VERSION_FOR_REMOVAL)
         raise refused(view, refusal)
     new_voters = [listed[desired.host] for desired in coming]
     old_voters = [member for member in members if not member.is_learner and member not in new_voters]

@@ -32,10 +32,12 @@ from .planner import plan
 from .refusals import PlanRefused, Refusal, refusal_headline
 from .versions import VERSION_FLOORS
 
-_NUMBERS = {2: "two", 3: "three", 4: "four", 5: "five"}
+_NUMBER_WORDS = {2: "two", 3: "three", 4: "four", 5: "five"}
 
 
-def versions_on_the_way(oldest: Version, desired: Version, through: t.Iterable[Version] = ()) -> tuple[Version, ...]:
+def list_intermediate_versions(
+    oldest: Version, desired: Version, through: t.Iterable[Version] = ()
+) -> tuple[Version, ...]:
     """Return the intermediate releases of an upgrade from ``oldest`` to ``desired``, without these two versions.
 
     The result has a release of each minor version in between. It also has a newer release of the current minor version
@@ -69,9 +71,9 @@ def plan_steps(
     """
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
-        last = _after_snapshot(only, steps[0], observed, options) if options.again else only
-        return last if last is only else _with_title(last, f"the last step: {_version_of(steps[0])}")
-    refusals = dict.fromkeys(_missing_members(steps[0], observed, absent, options))
+        last = _prepend_backup(only, steps[0], observed, options) if options.again else only
+        return last if last is only else _with_title(last, f"the last step: {_highest_version(steps[0])}")
+    refusals = dict.fromkeys(_check_missing_members(steps[0], observed, absent, options))
     plans: list[Plan] = []
     proxies: tuple[str, ...] = ()
     now, later_options = observed, dataclasses.replace(options, remove=(), replace=(), again=True)
@@ -83,20 +85,20 @@ def plan_steps(
             proxies = proxies or step_plan.proxies
             if number + 1 < len(steps):
                 step_plan = dataclasses.replace(step_plan, turns=tuple(filter(_changes_servers, step_plan.turns)))
-            plans.append(_after_snapshot(step_plan, members, now, allowed))
+            plans.append(_prepend_backup(step_plan, members, now, allowed))
         except PlanRefused as refused:
             refusals.update(dict.fromkeys(refused.refusals))
-        now = _forecast([desired for desired in staying if desired.host not in proxies], now)
+        now = _forecast_observations([desired for desired in staying if desired.host not in proxies], now)
     if refusals:
         raise PlanRefused(refusal_headline(options.cluster, again=options.again), tuple(refusals))
-    versions = list(map(_version_of, steps))
+    versions = list(map(_highest_version, steps))
     if options.again:
         return _with_title(plans[0], f"the next step: {', then '.join(versions)}")
-    title = f"in {_NUMBERS.get(len(steps), len(steps))} steps: {', '.join(versions)}"
+    title = f"in {_NUMBER_WORDS.get(len(steps), len(steps))} steps: {', '.join(versions)}"
     return dataclasses.replace(_with_title(plans[0], title), later=tuple(plans[1:]))
 
 
-def _version_of(desired_hosts: t.Iterable[Desired]) -> str:
+def _highest_version(desired_hosts: t.Iterable[Desired]) -> str:
     """Return the highest desired version of these members."""
     return str(max(Version.parse(desired.version) for desired in desired_hosts))
 
@@ -106,7 +108,7 @@ def _with_title(step_plan: Plan, note: str) -> Plan:
     return dataclasses.replace(step_plan, notes=(note,), warnings=(*step_plan.notes, *step_plan.warnings))
 
 
-def _missing_members(
+def _check_missing_members(
     desired_hosts: t.Sequence[Desired],
     observed: t.Mapping[str, ObservedHost],
     absent: t.Sequence[AbsentHost],
@@ -138,7 +140,7 @@ def _changes_servers(turn: Turn) -> bool:
     return any(step.action != BACKUP for step in turn.steps)
 
 
-def _after_snapshot(
+def _prepend_backup(
     step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
 ) -> Plan:
     """Return the plan with a backup as its new first turn, if it upgrades members and the cluster has a quorum."""
@@ -153,7 +155,9 @@ def _after_snapshot(
     return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
 
 
-def _forecast(desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> dict[str, ObservedHost]:
+def _forecast_observations(
+    desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]
+) -> dict[str, ObservedHost]:
     """Return the observations, by host, that are expected once all these members are healthy and run as desired."""
     ids = {desired.host: observed[desired.host].data.member_id or desired.host for desired in desired_hosts}
     members = tuple(

@@ -16,11 +16,11 @@ from .messages import Message, PlanNote, PlanWarning
 from .plan import condition
 from .refusals import Refusal
 from .versions import (
-    FORGETS_V2_KEYS,
-    FORGETS_V2_REQUESTS,
-    PROMOTES,
-    REPLAYS_REMOVALS,
-    UNDECIDED,
+    MIN_VERSION_FOR_PROMOTION,
+    MIN_VERSION_FOR_REMOVAL,
+    MINOR_WITHOUT_V2_KEYS,
+    MINOR_WITHOUT_V2_REQUESTS,
+    UNDECIDED_CLUSTER_VERSION,
     AgreedVersions,
     VersionPath,
     hosts_that_fail_after_removal,
@@ -43,14 +43,14 @@ def find_agreed_versions(view: ClusterView) -> AgreedVersions:
 def find_cluster_version(view: ClusterView) -> Version | None:
     """Return the cluster version. etcd reports 3.0 until all members have started; then the oldest member counts."""
     cluster = find_agreed_versions(view).cluster
-    if cluster is None or cluster[:2] > UNDECIDED:
+    if cluster is None or cluster[:2] > UNDECIDED_CLUSTER_VERSION:
         return cluster
     return min(_list_healthy_versions(view), default=None)
 
 
 def forgets_promotions(view: ClusterView) -> bool:
     """Return whether a healthy member runs a version that forgets the promotion of a learner."""
-    return any(version < PROMOTES for version in _list_healthy_versions(view))
+    return any(version < MIN_VERSION_FOR_PROMOTION for version in _list_healthy_versions(view))
 
 
 def check_version_changes(
@@ -86,14 +86,14 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
     if cluster is None:
         return
     versions = {host: observed.version for host, observed in view.observed.items() if host not in joining}
-    older = [host for host, version in versions.items() if version and version[:2] < FORGETS_V2_REQUESTS]
+    older = [host for host, version in versions.items() if version and version[:2] < MINOR_WITHOUT_V2_REQUESTS]
     for desired in view.desired:
         if desired.host not in joining:
             continue
         after = Version.parse(desired.version)
         if not (cluster.major, cluster.minor) <= (after.major, after.minor) <= (cluster.major, cluster.minor + 1):
             yield Refusal.of("join-version-differs/cluster", desired.host, after=after, line=cluster.line)
-        elif after[:2] >= FORGETS_V2_REQUESTS and older:
+        elif after[:2] >= MINOR_WITHOUT_V2_REQUESTS and older:
             yield Refusal.of(
                 "join-version-differs/log", desired.host, after=after, line=cluster.line, older=", ".join(older)
             )
@@ -107,8 +107,8 @@ def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
     hosts = hosts_that_fail_after_removal(view.observed)
     if hosts and (view.options.datacenter or view.options.remove or view.options.replace):
         yield PlanWarning(
-            f"{', '.join(hosts)}: etcd before {REPLAYS_REMOVALS} may not start again after a member was removed, "
-            f"which a switchover does, too. Upgrade to {REPLAYS_REMOVALS} or newer first"
+            f"{', '.join(hosts)}: etcd before {MIN_VERSION_FOR_REMOVAL} may not start again after a member was "
+            f"removed, which a switchover does, too. Upgrade to {MIN_VERSION_FOR_REMOVAL} or newer first"
         )
 
 
@@ -119,7 +119,7 @@ def _find_obstacle(
     observed, after = view.observed[desired.host], Version.parse(desired.version)
     if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):
         return VersionPath("upgrade-with-authentication")
-    if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < FORGETS_V2_KEYS <= after[:2]:
+    if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < MINOR_WITHOUT_V2_KEYS <= after[:2]:
         return VersionPath("v2-api-enabled")
     if path.snapshot and condition(observed) == "unmanaged":
         return VersionPath("adoption-before-upgrade")

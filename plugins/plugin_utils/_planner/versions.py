@@ -20,18 +20,18 @@ from .._desired.member import ACCEPTS_NEWER_DATA
 VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
 
 # Older releases record a promotion in only one of their two stores and forget it, so members join them as voters.
-PROMOTES = Version(3, 5, 20)
+MIN_VERSION_FOR_PROMOTION = Version(3, 5, 20)
 
 # Earlier releases of 3.6 may not start once a member that was promoted has been removed (etcd-io/etcd issue 20340).
-REPLAYS_REMOVALS = Version(3, 6, 4)
+MIN_VERSION_FOR_REMOVAL = Version(3, 6, 4)
 
 # The first minor version whose downgrade is enabled by a request.
-DOWNGRADES = (3, 6)
+MIN_MINOR_FOR_DOWNGRADE_API = (3, 6)
 # The first minor versions that cannot read v2 keys, and v2 requests in the WAL.
-FORGETS_V2_KEYS, FORGETS_V2_REQUESTS = (3, 6), (3, 7)
+MINOR_WITHOUT_V2_KEYS, MINOR_WITHOUT_V2_REQUESTS = (3, 6), (3, 7)
 
 # The cluster version that etcd reports until its members have agreed on a version.
-UNDECIDED = (3, 0)
+UNDECIDED_CLUSTER_VERSION = (3, 0)
 
 # In place of a minor version: cancel the downgrade.
 CANCEL = "cancel"
@@ -78,14 +78,16 @@ def version_path(
     if after[0] != before[0] or after[1] > before[1] + 1:
         return VersionPath("minor-version-skipped/up", {"next": f"{before.major}.{before.minor + 1}"})
     if after < before:
-        return _down(before, after, agreed, allow_downgrade=allow_downgrade)
+        return _find_downgrade_path(before, after, agreed, allow_downgrade=allow_downgrade)
     floor = VERSION_FLOORS.get(after.line)
     if floor is not None and before < floor:
         return VersionPath("release-too-old", {"floor": floor})
-    return _up(after, data)
+    return _find_upgrade_path(after, data)
 
 
-def _down(before: Version, after: Version, agreed: AgreedVersions, *, allow_downgrade: bool) -> VersionPath:
+def _find_downgrade_path(
+    before: Version, after: Version, agreed: AgreedVersions, *, allow_downgrade: bool
+) -> VersionPath:
     """Return what a downgrade to an older minor version requires, or the code of its refusal."""
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:
@@ -98,22 +100,24 @@ def _down(before: Version, after: Version, agreed: AgreedVersions, *, allow_down
         return VersionPath("downgrade-needs-quorum")
     if not (begun or allow_downgrade):
         return VersionPath("downgrade-not-allowed")
-    return VersionPath(downgrade=after.line if before[:2] >= DOWNGRADES else "")
+    return VersionPath(downgrade=after.line if before[:2] >= MIN_MINOR_FOR_DOWNGRADE_API else "")
 
 
-def _up(after: Version, data: ObservedData) -> VersionPath:
+def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
     """Return whether an upgrade needs a raft snapshot first, or the code of its refusal because of v2 data."""
-    if after[:2] < FORGETS_V2_KEYS:
+    if after[:2] < MINOR_WITHOUT_V2_KEYS:
         return VersionPath()
     if data.v2_index is None:
         return VersionPath("log-not-checked", {"path": data.path})
-    if after[:2] == FORGETS_V2_KEYS and (data.v2_keys or data.v2_writes):
+    if after[:2] == MINOR_WITHOUT_V2_KEYS and (data.v2_keys or data.v2_writes):
         return VersionPath("v2-data-left/keys" if data.v2_keys else "v2-data-left/writes", {"path": data.path})
-    needs = after[:2] >= FORGETS_V2_REQUESTS or (after[:2] == FORGETS_V2_KEYS and data.v2_reads)
+    needs = after[:2] >= MINOR_WITHOUT_V2_REQUESTS or (after[:2] == MINOR_WITHOUT_V2_KEYS and data.v2_reads)
     return VersionPath(snapshot=max(data.v2_index if needs else 0, data.promotion_index))
 
 
 def hosts_that_fail_after_removal(observed: t.Mapping[str, ObservedHost]) -> list[str]:
     """Return the hosts whose release of etcd may not start again after the removal of a promoted member."""
     versions = {host: observation.version for host, observation in observed.items()}
-    return [host for host, version in versions.items() if version and Version(3, 6, 0) <= version < REPLAYS_REMOVALS]
+    return [
+        host for host, version in versions.items() if version and Version(3, 6, 0) <= version < MIN_VERSION_FOR_REMOVAL
+    ]

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import NEWEST
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import gather, version_at
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import gather, version_at_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, new_releases
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
@@ -183,9 +183,9 @@ def test_the_present_version_comes_first_without_a_quorum_or_files(change: str) 
 
 def test_no_step_takes_a_member_back() -> None:
     """Nor beyond what is desired for a host."""
-    assert version_at("3.5.35", "3.7.3", "3.5.40") == "3.5.40"
-    assert version_at("3.6.16", "3.6.11", "3.5.35") == "3.6.11"
-    assert version_at("3.6.16", "3.7.3", "") == "3.6.16"
+    assert version_at_step("3.5.35", "3.7.3", "3.5.40") == "3.5.40"
+    assert version_at_step("3.6.16", "3.6.11", "3.5.35") == "3.6.11"
+    assert version_at_step("3.6.16", "3.7.3", "") == "3.6.16"
 
 
 def test_a_version_that_nothing_says_is_asked_for() -> None:

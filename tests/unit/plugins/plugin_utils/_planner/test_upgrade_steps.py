@@ -16,7 +16,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.version import V
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_steps, versions_on_the_way
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import (
+    list_intermediate_versions,
+    plan_steps,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OPTIONS, Scene, actions
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
 
@@ -44,7 +47,7 @@ STEPS = ("3.5.35", "3.6.16", "3.7.3")
     ],
 )
 def test_the_way_to_a_version(oldest: str, desired: str, through: tuple[str, ...], versions: list[str]) -> None:
-    way = versions_on_the_way(Version.parse(oldest), Version.parse(desired), map(Version.parse, through))
+    way = list_intermediate_versions(Version.parse(oldest), Version.parse(desired), map(Version.parse, through))
     assert list(map(str, way)) == versions
 
 
@@ -168,7 +171,7 @@ def test_a_run_that_is_killed_anywhere_goes_on(size: int) -> None:
         for _run in range(40):
             present = [shown.version for host in world.hosts for shown in [world.observe(host)]]
             oldest = min(version for version in present if version is not None)
-            way = [*map(str, versions_on_the_way(oldest, Version.parse("3.7.3"))), "3.7.3"]
+            way = [*map(str, list_intermediate_versions(oldest, Version.parse("3.7.3"))), "3.7.3"]
             budget = chance.choice([None, chance.randint(0, 12)])
             world.monitor(identity)
             result = run(world, [make_desired(number, version=way[0]) for number in numbers], OPTIONS, budget)

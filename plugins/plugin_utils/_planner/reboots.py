@@ -184,7 +184,7 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
         _format_group_plan(group, machines, turns, selected, controller) for group in groups if group not in refused
     ]
     if controller is not None:
-        host, command = controller.places[0].host, _by_hand(controller, places)
+        host, command = controller.places[0].host, _choose_manual_command(controller, places)
         lines.append(f"  note: {host} runs Ansible. Once this run has ended, reboot it there as root: {command}")
     return Reboots(
         steps={
@@ -231,7 +231,7 @@ def _check_group(
     if controller is not None and (controller.is_away or (is_alone and not with_tasks)):
         host = controller.places[0].host
         if host not in refusals:
-            refusals.add("machine-runs-ansible", host, command=_by_hand(controller, places))
+            refusals.add("machine-runs-ansible", host, command=_choose_manual_command(controller, places))
     try:
         refusals.raise_if_any()
     except PlanRefused as refusal:
@@ -239,7 +239,7 @@ def _check_group(
     return None
 
 
-def _by_hand(controller: _Machine, places: t.Sequence[Place]) -> str:
+def _choose_manual_command(controller: _Machine, places: t.Sequence[Place]) -> str:
     """Return the command with which the user reboots the controller.
 
     In a cluster of two members, the quorum gate never passes, so the command is a plain ``reboot``.

@@ -254,7 +254,10 @@ def test_the_machine_that_runs_ansible_gets_the_tasks_of_all() -> None:
     planned = plan_reboots(on_controller(cluster()), ["all"], with_tasks=True)
     assert order(planned) == {"etcd2": 1, "etcd3": 2, "etcd1": 3}
     assert [planned.steps[host].stays for host in ("etcd2", "etcd3", "etcd1")] == [False, False, True]
-    assert "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only runs your tasks)" in planned.text
+    assert (
+        "  turn 3: etcd1 (a newer kernel is installed; transfers leadership first; only runs your tasks)"
+        in planned.text
+    )
     assert "etcd-away --reboot" in planned.text
 
 

@@ -658,7 +658,10 @@ CASES: dict[str, Case] = {
     ),
     "member-data-lost/member": Case(
         lambda: Scene().wipe(2),
-        {"-e etcd_replace_members=etcd2": again, "make the data available and run again": lambda scene: restored(scene, 2)},
+        {
+            "-e etcd_replace_members=etcd2": again,
+            "make the data available and run again": lambda scene: restored(scene, 2),
+        },
     ),
     "quorum-lost/cluster": Case(
         lambda: Scene().down(1, 2, 3).wipe(1, 3),

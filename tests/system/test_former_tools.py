@@ -224,7 +224,7 @@ def test_former_tools_that_run_again(cluster: Cluster, writer: Writer) -> None:
     run_by_unit(host, flags_of(host, cluster))
     host.run("systemctl daemon-reload; systemctl restart etcd")
     eventually(lambda: all(member.healthy for member in cluster.state().values()), "the container runs the member")
-    assert "is run again by docker" in cluster.site().output
+    assert "is adopted again from docker" in cluster.site().output
 
     pod = cluster.hosts["etcd3"]
     before = pod.server().pid
@@ -236,7 +236,7 @@ def test_former_tools_that_run_again(cluster: Cluster, writer: Writer) -> None:
     pod.run(f"systemctl stop etcd; cp /etc/kubernetes/etcd.yaml {MANIFEST}")
     eventually(lambda: all(member.healthy for member in cluster.state().values()), "the pod runs the member")
     pod.run("systemctl start --no-block etcd")
-    assert "is run again by kubelet" in cluster.site().output
+    assert "is adopted again from kubelet" in cluster.site().output
     assert in_containers(cluster) == [False] * 3
     assert not cluster.site().changes
 

@@ -57,8 +57,8 @@ def test_keys_that_were_deleted_by_mistake(cluster: Cluster) -> None:
     status = cluster.play("quorum.etcd.status").output
     assert "point-in-time recovery is possible" in status
     run = cluster.play(RESTORE, "--check", etcd_restore=moment)
-    assert re.search(rf"{moment}, .* ago(, revision [\d,]+.*)?, from the log on", run.output)
-    assert "the same content as the members then" in run.output
+    assert re.search(rf"{moment}, .* ago(, revision [\d,]+.*)?, from the WAL archive on", run.output)
+    assert "the same content as the members at that time" in run.output
     assert values(cluster) == {"/app/later": "1"}
     history = cluster.play("quorum.etcd.history", etcd_history_keys="/app/", etcd_history_user="root").output
     assert re.search(r"2 keys deleted, below /app/ +root +etcd1\n", history)

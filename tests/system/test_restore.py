@@ -157,7 +157,7 @@ def test_one_disk_is_enough(cluster: Cluster, tmp_path: Path, crash: int) -> Non
     assert "[quorum-lost]" in refused.messages
     assert "etcd_restore=survivors" in refused.messages
     run = cluster.play(RESTORE, etcd_restore="survivors")
-    assert f"the data that is left on {left}" in run.output
+    assert f"the surviving data on {left}" in run.output
     assert written
     assert not written - writes_in(cluster)
     assert len(set(keys_on(cluster))) == 1

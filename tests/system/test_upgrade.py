@@ -68,7 +68,7 @@ def test_three_minor_versions_in_one_run(cluster: Cluster, writer: Writer) -> No
     assert failed.rolled_back
     assert restarted(before, cluster.servers()) == failed.failed_on
     assert versions(cluster) == {OLDEST}
-    assert "which runs as before: the cluster stays at 3.4. Run again to go on from there" in failed.output
+    assert "which runs as before: the cluster stays at 3.4. Run again to continue from there" in failed.output
     assert "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: (none) → 500" in failed.output, "3.5 has it by this name"
 
     for version in (OLD, MIDDLE, NEW) if SOAK else (MIDDLE,):

@@ -402,7 +402,7 @@ def test_keys_that_begin_with_nothing_are_no_restore_of_everything(prefixes: t.A
         plan_cluster.refuse_empty_keys(restoring(prefixes))
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
-        "Name what the keys begin with, such as /app/. To restore everything, leave it out.",
+        "Set it to a key prefix, such as /app/. To restore everything, leave it out.",
         lambda: plan_cluster.refuse_empty_keys(restoring(prefixes)),
         lambda: plan_cluster.refuse_empty_keys(restoring("/app/")),
         lambda: plan_cluster.refuse_empty_keys(restoring(None)),
@@ -430,7 +430,7 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
 
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
-        "To name only the one of etcd, add --limit etcd1,etcd3.",
+        "To select only the member of etcd, add --limit etcd1,etcd3.",
         lambda: plan_cluster.refuse_shared_names(cluster, everyone),
         limit,
     )

@@ -126,7 +126,7 @@ def test_a_failed_step_of_an_upgrade_says_where_the_cluster_is(
     known = variables(Step("etcd1", action, "x"))
     known["planned"]["upgrade"] = ["3.5", "3.6.16"]
     result = Turn([answer]).run(task_vars=known)
-    expected = f"cluster etcd: the step to 3.6.16 has failed{end}. Run again to go on from there"
+    expected = f"cluster etcd: the step to 3.6.16 has failed{end}. Run again to continue from there"
     assert shown == ([expected] if end is not None else [])
     assert result.get("failed", False) is (end is not None)
 

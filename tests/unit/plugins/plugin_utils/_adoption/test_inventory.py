@@ -219,7 +219,7 @@ def test_several_members_on_a_host(address: str) -> None:
     first, *_others = cluster(Tool(settings), *HOSTS, addresses=["192.0.2.11"] * 3)
     error = refused([dataclasses.replace(first, services=("etcd.service", "kv2.service", "kv3.service"))])
     assert refusals_by_code(error) == {"several-servers": ["etcd1"]}
-    assert "with its etcd_service" in error.remedy
+    assert "with its own etcd_service" in error.remedy
     assert "remove" not in str(error)
 
 

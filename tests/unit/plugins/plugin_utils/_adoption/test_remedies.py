@@ -145,7 +145,7 @@ def test_members_with_one_name() -> None:
     hosts = ("etcd1", "etcd2", "etcd3")
     tried(
         "plugin_utils/_adoption/clusters.py",
-        "Give each member a name of its own (--name or ETCD_NAME) in its present configuration, and restart them one "
+        "Give each member a unique name (--name or ETCD_NAME) in its current configuration, and restart them one "
         "at a time. A restart renames a member, and keeps its data and ID.",
         lambda: clusters_of(cluster(PLAIN, *hosts, names=["etcd"] * 3)),
         lambda: clusters_of(cluster(PLAIN, *hosts)),

@@ -101,14 +101,14 @@ def test_a_standby_without_its_host_is_not_to_be_promoted() -> None:
 def test_standby_members_alone_need_the_other_hosts() -> None:
     error = refused(two_sides()[3:])
     assert refusals_by_code(error) == {"member-without-host": ["etcd4", "etcd5", "etcd6"]}
-    assert "Add the hosts of the data center that serves" in error.remedy
+    assert "Add the hosts of the primary data center" in error.remedy
 
 
 def test_voters_that_need_a_login_are_not_called_missing() -> None:
     servers = two_sides(with_users=True)
     denied = {"members": None, "status": None, "denied": True, "problem": "user name is empty"}
     error = refused([*(change(voter, "local", **denied) for voter in servers[:3]), *servers[3:]])
-    assert error.remedy == "Add -e etcd_auth_password=PASSWORD, of the user root."
+    assert error.remedy == "Add -e etcd_auth_password=PASSWORD, with the password of the etcd user root."
 
 
 @pytest.mark.parametrize("with_users", [False, True])

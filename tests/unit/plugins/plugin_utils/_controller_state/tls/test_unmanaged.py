@@ -139,7 +139,7 @@ def test_the_former_authority_signs_until_it_is_replaced(tmp_path: Path) -> None
     for new_authority in (False, True):
         refusal = cluster.refusal(new_authority=new_authority)
         assert f"into {tmp_path}/pki as ca.crt and ca.key" in refusal
-        assert "etcd1, etcd2, etcd3 have certificates of the authority CN=etcd-ca" in refusal
+        assert "etcd1, etcd2, etcd3 have certificates from the CA CN=etcd-ca" in refusal
         assert refusal.count("[authority-missing]") == 1
     assert not (tmp_path / "pki").exists()
 
@@ -276,7 +276,7 @@ def test_members_that_only_accept_the_root_need_all_authorities_below_it(tmp_pat
     cluster.hand_over(company, "ca")
     (tmp_path / "pki/accepted").mkdir()
     (tmp_path / "pki/accepted/root.crt").write_text(certificates.to_pem(root.certificate))
-    assert "Append those of its issuers below the root to ca.crt" in cluster.refusal()
+    assert "Append the certificates of the intermediate CAs to ca.crt" in cluster.refusal()
     with (tmp_path / "pki/ca.crt").open("a") as file:
         file.write(certificates.to_pem(of_policy))
     assert cluster.plan().needed.leaves

@@ -46,8 +46,8 @@ from ..plugin_utils._planner.refusals import Refusals
 
 NAME = "inventory.yml"
 
-_SECRET = re.compile("pass|secret|token|private_key$")  # a private_key_file only names it
-# Options of the command line, which later runs may lack, with the variables that replace them.
+_SECRET = re.compile("pass|secret|token|private_key$")  # ansible_ssh_private_key_file is only a path, not a secret
+# Command-line options that later runs may omit, each with the equivalent inventory variable and Ansible setting.
 _OPTIONS = {
     "become": ("ansible_become", "DEFAULT_BECOME"),
     "remote_user": ("ansible_user", "DEFAULT_REMOTE_USER"),
@@ -56,14 +56,15 @@ _OPTIONS = {
 
 
 class ActionModule(Action):
-    """Runs once for all hosts, on the controller."""
+    """An action that runs once for all hosts, on the controller."""
 
     _requires_connection = False
     BYPASS_HOST_LOOP = True
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Group the observed servers into clusters, write their inventory file, and print a summary."""
         directory = str(variables.get("inventory_dir"))
-        is_list = not os.path.isabs(directory)  # of hosts, for which Ansible has the text "None"
+        is_list = not os.path.isabs(directory)  # for a host list, inventory_dir is the string "None"
         directory = os.getcwd() if is_list else directory
         path = os.path.abspath(os.path.expanduser(arguments["path"] or os.path.join(directory, NAME)))
         refusals = Refusals(headline="Nothing was written")
@@ -82,7 +83,7 @@ class ActionModule(Action):
         return {"changed": changed, "msg": message, "path": path, "inventory": text, "diff": diff}
 
     def _servers(self, variables: t.Mapping[str, t.Any], directory: str) -> tuple[list[ObservedServer], dict[str, str]]:
-        """The observed hosts of the play, and why the others were not."""
+        """Return the observed servers of the play, and for each unobserved host the reason why it is absent."""
         servers = []
         absent = {}
         overridden = self._variables_of_files(directory)
@@ -101,22 +102,24 @@ class ActionModule(Action):
         return servers, absent
 
     def _variables_of_files(self, directory: str) -> dict[str, t.Any]:
-        """Variables that files beside the inventory set for all hosts, or for the group."""
+        """Return the variables that ``group_vars`` in ``directory`` sets for ``all`` and the etcd group."""
         variables: dict[str, t.Any] = {}
         for group in ("all", GROUP):
             for file in self._loader.find_vars_files(os.path.join(directory, "group_vars"), group):
-                with contextlib.suppress(AnsibleError):  # encrypted, and there is no password
+                with contextlib.suppress(AnsibleError):  # the file is encrypted, and the run has no vault password
                     content = self._loader.load_from_file(file)
                     variables.update(content if isinstance(content, dict) else {})
         return variables
 
     def _write(self, path: str, text: str, refusals: Refusals) -> bool:
-        """Write a new file. Returns whether that is a change.
+        """Write the inventory unless an equivalent file exists, and return whether that is a change.
 
-        :raises PlanRefused: there is another one.
+        Nothing is written in check mode.
+
+        :raises PlanRefused: the file exists with different content, or cannot be written.
         """
         present = read_text(path)
-        if not present:  # it does not exist, or a run was killed just after it had created it
+        if not present:  # the file is missing, or a killed run left it empty
             if not self._task.check_mode:
                 try:
                     with open(path, "w", encoding="utf-8") as file:
@@ -136,13 +139,15 @@ class ActionModule(Action):
 
 
 def _shown(path: str) -> str:
-    """The shorter way to write a path."""
+    """Return the relative form of an absolute path if that is shorter, otherwise the path itself."""
     return min(os.path.relpath(path), path, key=len)
 
 
 def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[str, ...]]:
-    """The variables by which the inventory or the command line make Ansible connect to a host, and the names of those
-    that are secret.
+    """Return a host's connection variables, and the names of the secret variables that were left out.
+
+    The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
+    ``--become`` that differ from Ansible's configuration.
     """
     set_variables = inventory_variables(hostvars, host)
     connection: dict[str, object] = {}
@@ -154,18 +159,21 @@ def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[st
     names = [name for name in set_variables if name.startswith("ansible_")]
     secrets = [name for name in names if _SECRET.search(name) or is_vaulted(set_variables[name])]
     values = {name: hostvars[host][name] for name in names if name not in secrets}
-    connection.update(json.loads(json.dumps(values, default=str)))  # without the tags of ansible-core
+    connection.update(json.loads(json.dumps(values, default=str)))  # removes ansible-core's data tags
     return connection, tuple(secrets)
 
 
 def _credentials(hostvars: t.Any, host: str) -> dict[str, str]:
-    """Return the variables ``etcd_connect_*`` that are set for a host, which later runs need, too."""
+    """Return the ``etcd_connect_*`` variables that are set for a host, because later runs also need them."""
     names = [f"etcd_connect_{option}" for option in CONNECT_OPTIONS if f"etcd_connect_{option}" in hostvars[host]]
     return {name: path for name in names for path in [to_text(hostvars[host][name])] if path}
 
 
 def _others(clusters: t.Iterable[t.Iterable[ObservedServer]]) -> list[str]:
-    """The services of the hosts' other servers. Several inventory hosts may be the same machine."""
+    """Return the sorted names of the etcd services on the hosts that the inventory does not describe.
+
+    Several inventory hosts may be the same machine, so a service that any host describes is not returned.
+    """
     servers = [server for hosts in clusters for server in hosts]
     described = {server.observed.service.name for server in servers}
     return sorted({other for server in servers for other in server.others} - described)
@@ -179,6 +187,7 @@ def _summary(
     *,
     changed: bool,
 ) -> str:
+    """Return the report for the user: the file, its clusters, the servers left out, and the next command."""
     lines = [f"{path}: {'written' if changed else 'unchanged'}"]
     lines += [f"  {group.name}: {', '.join(group.hosts)}" for group in groups]
     lines += [

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Renders the timer that takes snapshots, and runs the module that writes it."""
+"""Renders the systemd units for scheduled backups, and runs the module that installs them."""
 
 from __future__ import annotations
 
@@ -22,12 +22,19 @@ _FILES = ("ca_path", "client_cert", "client_key")
 
 
 class ActionModule(Action):
-    """The module gets files. The role has their options in ``schedule``, except for secrets."""
+    """An action that renders the schedule's files on the controller and passes them to the module."""
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Render the files of the schedule, and run the module ``backup_schedule`` with them.
+
+        A playbook passes the documented options. The role passes a prepared ``schedule``, and the secrets separately.
+
+        :raises InvalidInput: an option is invalid or missing.
+        """
         schedule = options.pop("schedule", None)
         if options.get("every"):
-            # Paths are those of the host. With no_log, Ansible would mask each of restic's values in all later output.
+            # Paths refer to the host, so they must not be expanded on the controller. With no_log, Ansible would mask
+            # each restic value in all later output.
             spec = {
                 name: {**option, "type": "str" if option["type"] == "path" else option["type"], "no_log": False}
                 for name, option in argument_spec().items()
@@ -47,7 +54,7 @@ class ActionModule(Action):
 
 
 def schedule_of(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The schedule that the options of the module describe."""
+    """Build the input of ``backup.schedule`` from the module's validated options."""
     schedule_options = {name: options[name] for name in ("cluster", "every", "log_every", "keep")}
     server = {}
     if options["data_dir"]:
@@ -64,7 +71,7 @@ def schedule_of(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def problems_of(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
-    """What is wrong with the values of options, which become part of units."""
+    """Yield a validation error for each invalid option value. The values are written into systemd units."""
     for problem in backup.check_schedule(*(options[name] for name in ("every", "log_every", "keep", "path"))):
         yield dataclasses.replace(problem, subject="path") if problem.subject == "dir" else problem
     yield from backup.check_repository([name for name, value in options["restic"].items() if value])
@@ -77,7 +84,10 @@ def problems_of(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
 
 
 def missing_options(options: t.Mapping[str, t.Any]) -> str:
-    """What is wrong with the options of a server that the role has not set up; empty if nothing is."""
+    """Return an error message that names the missing options for an unmanaged server.
+
+    Return an empty string if all required options are set, or if no option describes an unmanaged server.
+    """
     needed = ("data_dir", "programs", "endpoint")
     missing = [name for name in needed if not options[name]]
     if not missing or not any(options[name] for name in (*needed, "wal_dir", *_FILES)):

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Gives an application the files with which it connects to a cluster: the host makes the key, the controller signs."""
+"""Installs a client certificate for an application.
+
+The host generates the private key, and the controller signs the certificate.
+"""
 
 from __future__ import annotations
 
@@ -24,15 +27,16 @@ from ..plugin_utils._controller_state.tls.directory import CLIENTS, directory_of
 if t.TYPE_CHECKING:
     from cryptography import x509
 
-_LONGEST_USER = 64  # of a common name, by X.509
+_LONGEST_USER = 64  # the X.509 limit for a common name
 _FILES = ("path", "owner", "group")
-_INTERNAL = ("texts", "public_keys")  # of the module's result
+_INTERNAL = ("texts", "public_keys")  # keys of the module's result that the user does not see
 
 
 class ActionModule(Action):
-    """Runs the module ``certificate_files``, and once more if there is something to install."""
+    """An action that runs ``certificate_files`` to read the files, and again if it has files to install."""
 
     def act(self, _options: Result, variables: Result) -> Result:
+        """Install or remove the application's certificate, private key and CA file."""
         documented = yaml_load(DOCUMENTATION)["options"]
         required = [("state", "present", ["authority"])]
         arguments = self.validate_argument_spec(argument_spec=documented, required_if=required)[1]
@@ -48,6 +52,12 @@ class ActionModule(Action):
     def _present(
         self, options: dict[str, t.Any], arguments: t.Mapping[str, t.Any], variables: dict[str, t.Any]
     ) -> dict[str, t.Any]:
+        """Create the key if it is missing, install a new certificate and CA file if needed, and return the result.
+
+        If a certificate that is still usable cannot be renewed, the result only has a warning.
+
+        :raises InvalidInput: an option is invalid, or a required certificate cannot be signed.
+        """
         now = dt.datetime.now(dt.timezone.utc)
         key, file, ca_file = arguments["file"], f"{arguments['file']}.crt", arguments["ca_file"]
         user = arguments["user"] or ""
@@ -66,7 +76,7 @@ class ActionModule(Action):
         reason_with = functools.partial(replacement_reason, before.get(file), public_key, user, names, trusted[0], now)
         reason, warnings = reason_with(renews=True), []
         if reason:
-            public_key = public_key or certificates.make_key()[1]  # check mode creates none on the host
+            public_key = public_key or certificates.make_key()[1]  # in check mode, the host creates no key
             try:
                 authority = directory.authority(CLIENTS, now)
                 after[file] = certificates.sign(authority, public_key, names, now, server=False, common_name=user)
@@ -93,12 +103,19 @@ class ActionModule(Action):
 
 
 def default_names(host: str) -> list[str]:
-    """A certificate without a user needs some name: that of its host, if it is valid as one."""
+    """Return the default names for a certificate: the host name if it is valid, otherwise ``client``.
+
+    A certificate without a user needs at least one name.
+    """
     return [host if is_host(host) else "client"]
 
 
 def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
-    """:raises InvalidInput: an option has an invalid value."""
+    """Validate the user, the names and the file names of a client certificate.
+
+    :raises InvalidInput: the user name is too long, a name is not a host name or IP address, or the certificate and the
+        CA have the same file name.
+    """
     if len(user.encode()) > _LONGEST_USER:
         raise InvalidInput(f"user: a certificate can name users of up to {_LONGEST_USER} bytes in UTF-8.")
     for name in names:
@@ -118,11 +135,11 @@ def replacement_reason(
     *,
     renews: bool = True,
 ) -> str:
-    """Why the application needs another certificate; empty if it does not.
+    """Return why the application needs a new certificate, or an empty string if it does not.
 
-    :param text: the certificate that it has, ``None`` for no file.
-    :param public_key: of its key, ``None`` for no key.
-    :param renews: whether to replace one that is past half of its lifetime.
+    :param text: the current PEM certificate, or ``None`` if the file does not exist.
+    :param public_key: the public half of the application's key, or ``None`` if there is no key.
+    :param renews: whether to replace a certificate that is past half of its lifetime.
     """
     reason = certificates.replacement_reason(text, names, authority, now, renews=renews)
     if reason or text is None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Chooses which hosts read the logs of their clusters, and prints what they have found."""
+"""Chooses the host that reads each cluster's WAL archive, and prints the changes that the host found."""
 
 from __future__ import annotations
 
@@ -16,15 +16,16 @@ from ..plugin_utils._reports.history.table import text_of, with_times
 
 
 class ActionModule(Action):
-    """Runs on the controller. Values are only on the screen."""
+    """An action that runs on the controller. The values of keys are printed, but never logged or returned."""
 
     _requires_connection = False
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Return the reading host for each host or, with the option ``history``, print this host's changes."""
         hosts = list(map(str, variables["ansible_play_hosts"]))
 
         def results(name: str, field: str) -> dict[str, t.Any]:
-            """A field of a registered result, by host."""
+            """Return a field of the registered result that the option ``name`` refers to, by host."""
             found = {host: raw_variables(variables["hostvars"], host).get(options[name]) or {} for host in hosts}
             return {host: result[field] for host, result in found.items() if field in result}
 

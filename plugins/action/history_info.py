@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the module ``history_info`` with times in the time zone of the controller."""
+"""Runs the module ``history_info``, and interprets times in the controller's time zone."""
 
 from __future__ import annotations
 
@@ -21,9 +21,13 @@ _TIMES = ("since", "until")
 
 
 class ActionModule(Action):
-    """The module gets seconds since the epoch, and no empty options. Values are in no log of Ansible's."""
+    """An action that keeps the values of keys out of Ansible's logs."""
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Run the module with times as seconds since the epoch and without empty options, and add a table as ``msg``.
+
+        :raises InvalidInput: ``since`` or ``until`` is not a valid time or age.
+        """
         now, options = time.time(), {name: value for name, value in options.items() if value not in ("", None)}
         try:
             options.update({name: str(moment_before(str(options[name]), now)) for name in _TIMES if name in options})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Gives a host its part of the plans."""
+"""Returns one host's part of the cluster plans."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..plugin_utils._ansible.hosts import rescued_failure
 
 
 class ActionModule(Action):
-    """Fails if the plan of the host's cluster was refused."""
+    """An action that returns the host's plan, or fails if the host's cluster was refused."""
 
     _requires_connection = False
 

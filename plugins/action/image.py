@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Copies an image's archive from the controller, if that is the next source."""
+"""Runs the module ``image``, and copies an image archive from the controller if that is the next source."""
 
 from __future__ import annotations
 
@@ -10,6 +10,6 @@ from ..plugin_utils._ansible.transfer import CopyingAction
 
 
 class ActionModule(CopyingAction):
-    """Runs the module of this name."""
+    """The action for the module ``image``."""
 
     module = "image"

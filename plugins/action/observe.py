@@ -24,9 +24,9 @@ from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
 from ..plugin_utils._pipeline.restore_source import moment_to_restore
 
-# The other options are the module's.
+# The options of this action. All other options are passed to the module.
 _OWN = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
-# What the options of the module need of a host's variables, and those with the same names.
+# The spec fields that are passed to the module under the same name, and all fields that its options depend on.
 _SAME = (
     *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
     *("version", "backup_dir", "cluster", "former_data_dir"),
@@ -37,8 +37,8 @@ NEEDED = (
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )
-# What a status needs besides: the fields that identify a member, whose name may depend on the version, and the
-# variables in the options of the tasks.
+# What a status also needs: the fields that identify a member, whose name may depend on the version, and the variables
+# that the status tasks use in their options.
 _STATUS_FIELDS = ("cluster", "version", "name")
 _STATUS_VARIABLES = (
     "__etcd_hosts",
@@ -53,9 +53,15 @@ _TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-
 
 
 class ActionModule(ValidatingAction):
-    """Validates the variables, runs the module ``server_info``, and evaluates variables with its result."""
+    """An action that observes a host with the module ``server_info``."""
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Validate the variables, observe the host, and return the observation with the host's evaluated ``spec``.
+
+        An ``earlier`` observation is reused if it is still up to date.
+
+        :raises InvalidInput: the option ``spec`` refers to an undefined variable.
+        """
         spec, earlier, restic, installs_client, validated, for_status = (options.pop(name, None) for name in _OWN)
         computed = variables.get(spec, {})
         result: Result = {}
@@ -99,18 +105,20 @@ class ActionModule(ValidatingAction):
     def _default_address(self, server: ObservedHost, known: t.Mapping[str, t.Any]) -> str:
         """Return the address of the host's member if ``etcd_address`` is not set."""
         names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
-        by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # other connections have names of their own
+        by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names
         # A generator: names are only looked up for hosts whose members have no address yet.
         reached_at = (address for name in names for address in addresses_of(name, by_name=by_ssh))
         return unset_address(server, reached_at)
 
     def _options(self) -> Result:
+        """Return a copy of the task's arguments, without validation."""
         return dict(self._task.args)
 
     def _observe(self, options: dict[str, t.Any], variables: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Run the module; with pipelining, unless the user has decided on that.
+        """Run ``server_info``, and return its result with ``pipelining`` set to whether pipelining was used.
 
-        A sudo that requires a terminal does not start the module then, so the module is sent again without pipelining.
+        Pipelining is enabled unless the user has configured it. If sudo then refuses to run without a terminal, the
+        module is run again without pipelining.
         """
         pipelining = read_pipelining(self._connection, variables)
         if pipelining is None:
@@ -130,7 +138,7 @@ def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
 
 
 def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]) -> Result:
-    """Return the module's options with the digest of the backup timer, and with passwords only for a user."""
+    """Return the module's options with the backup timer's digest, and without passwords if no user is set."""
     options = dict(options)
     login = {name: options.pop(name, None) for name in ("password", "new_password")}
     options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
@@ -144,7 +152,9 @@ def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mappi
 def _evaluate_spec(
     variables: TaskVariables, computed: t.Mapping[str, str], fields: t.Container[str], running_version: str
 ) -> tuple[dict[str, t.Any], bool]:
-    """Evaluate these fields of the spec. Variables that do not depend on the observation keep their earlier values.
+    """Evaluate the given fields of the spec.
+
+    Variables that do not depend on the observation keep their earlier values.
 
     :returns: the spec, and whether its version is provisional because it has to follow the version of the cluster.
     """
@@ -160,7 +170,7 @@ def _evaluate_spec(
 
 
 def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
-    """The options of the module ``server_info`` that follow from a host's variables."""
+    """Build the options for the module ``server_info`` from a host's spec, without empty values."""
     settings, client = spec.get("settings") or {}, spec.get("python_client")
     contained = spec.get("deployment") in CONTAINERS
     options = {
@@ -175,7 +185,7 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
         "last_entry": bool(spec.get("failover_to")) or str(spec.get("restore")).startswith("survivors"),
         "moment": moment_to_restore(str(spec.get("restore", ""))),
         "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
-        # A package has no versions that could differ.
+        # The distribution's package has no pinned versions to compare.
         "python_requirements": (spec["python_requirements"] if client == "venv" else [])
         if installs_client and client
         else None,
@@ -184,7 +194,10 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
 
 
 def addresses_of(host: str, *, by_name: bool) -> tuple[str, ...]:
-    """The IP addresses of a host, as this machine resolves it; none if it does not, or if only ``by_name`` could."""
+    """Return the IP addresses of a host as the controller resolves them, or an empty tuple on failure.
+
+    :param by_name: whether to look up host names. If false, only an IP address gives a result.
+    """
     flags = 0 if by_name else socket.AI_NUMERICHOST
     try:
         answers = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM, flags=flags)
@@ -194,9 +207,9 @@ def addresses_of(host: str, *, by_name: bool) -> tuple[str, ...]:
 
 
 def is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
-    """Return whether an observation from earlier in the run still holds.
+    """Return whether an observation from earlier in the run can be reused.
 
-    The observation must be of the same server, the server must run, and the host must have no names that it resolves
-    itself, because a play for DNS may have changed these.
+    The observation must be of the same service, and the server must have been running. The observation must also
+    contain no resolved host names, because a DNS play may have changed their addresses since.
     """
     return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plans for all clusters of a run, and prints the plans."""
+"""Makes and prints the plans for all clusters of a run."""
 
 from __future__ import annotations
 
@@ -32,15 +32,16 @@ Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data,
 
 
 class ActionModule(Action):
-    """Runs once for all clusters, on the controller.
+    """An action that runs once for all clusters, on the controller.
 
-    A task that runs once and fails, fails for all hosts. So a refusal is a part like any other, and the hosts of that
-    cluster fail when they take it (``host_plan``).
+    If a ``run_once`` task fails, it fails for all hosts. This action therefore returns a refusal as the plan of the
+    affected hosts, and only those hosts fail when they read their plan with ``host_plan``.
     """
 
     _requires_connection = False
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Return each host's plan or refusal in ``hosts``, and the task files to include in ``tasks``."""
         continues = arguments["again"] or arguments["client_installed"]
         result = {"changed": False, "number": variables[arguments["plans"]]["number"] + 1 if continues else 0}
         try:
@@ -50,7 +51,13 @@ class ActionModule(Action):
             return {**result, "hosts": parts, "tasks": [_TAKE_PART]}
 
     def _plan_all(self, arguments: Result, variables: Result) -> Result:
-        """:raises QuorumError: there is no plan for any cluster."""
+        """Plan each cluster, print the plans, and return the action's result.
+
+        If a host lacks the gRPC client library, the result only asks the role to install the library. An error in one
+        cluster becomes a refusal for that cluster's hosts.
+
+        :raises QuorumError: an error prevents planning for all clusters.
+        """
         refuse_free(self._task)
         run = self._run(arguments, variables)
         clusters: dict[str, list[PlayHost]] = {}
@@ -91,10 +98,14 @@ class ActionModule(Action):
         }
 
     def _run(self, arguments: Result, variables: Result) -> Run:
-        """What is known of the run. The variables of other hosts are evaluated as this task has them there."""
+        """Build the ``Run`` that holds the hosts, variables and options for planning.
+
+        Each host's variables are evaluated as this task would see them on that host.
+        """
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
 
         def evaluated(host: str, version: str, address: str) -> dict[str, t.Any]:
+            """Evaluate a host's spec again with the given etcd version and default address."""
             own = variables_of(host)
             observed = {**own.raw[OBSERVED], "address": as_data(address)}
             changed = own.changed({"etcd_version": version, OBSERVED: observed})
@@ -121,13 +132,13 @@ class ActionModule(Action):
 
 
 def directories_of(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
-    """The directories on the controller that hosts use, each with its variable."""
+    """Map each TLS or backup directory that the hosts use on the controller to the name of its variable."""
     specs, names = [host.spec for host in hosts if host.spec], ("tls_dir", "backup_fetch_dir")
     return {str(spec[name]): f"etcd_{name}" for spec in specs for name in names if spec.get(name)}
 
 
 def strangers(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
-    """Refusals for observed hosts that are not in ``etcd_hosts``."""
+    """Return a failed result for each observed host of the play that is not in ``etcd_hosts``."""
     known, hostvars = {host.known.host for host in hosts}, variables["hostvars"]
     return {
         host: failure(fatal("etcd_hosts/incomplete", Refused, host=host))
@@ -137,9 +148,11 @@ def strangers(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> 
 
 
 def round_of(members: t.Iterable[PlayHost], former: Parts) -> int | None:
-    """How many plans this run has made for a cluster; ``None`` if nobody has observed it since the last one.
+    """Return how many plans this run has already made for a cluster.
 
-    :param former: the parts of that round.
+    Return ``None`` if no member has been observed again since the last plan, so that no new plan is needed.
+
+    :param former: the hosts' parts of the last plan.
     """
     for member in members:
         part = former.get(member.known.host)
@@ -149,7 +162,10 @@ def round_of(members: t.Iterable[PlayHost], former: Parts) -> int | None:
 
 
 def refused(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
-    """The parts of a cluster without a plan. That of the first host has the reasons in full."""
+    """Return a failed result for each host of a cluster that could not be planned.
+
+    The first host's message has the full reasons, and the other hosts' messages refer to that host.
+    """
     first, *others = (member.known.host for member in members)
     part = failure(error)
     if not isinstance(error, QuorumError):
@@ -158,7 +174,7 @@ def refused(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, ag
 
 
 def failure(error: Exception) -> dict[str, t.Any]:
-    """The result of a task that fails with this error. One that nobody expects has its traceback."""
+    """Convert an error to a failed task result. The result includes the traceback of an unexpected error."""
     is_expected = isinstance(error, (QuorumError, AnsibleError))
     details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}
     return {"failed": True, "msg": str(error), **details}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plans the reboots of all machines in the play, and tells each host its part."""
+"""Plans the reboots of all machines in the play, and returns each host's step."""
 
 from __future__ import annotations
 
@@ -22,11 +22,12 @@ from ..plugin_utils._planner.reboots import ALL, Group, Place, Reboots, plan_reb
 
 
 class ActionModule(Action):
-    """With ``hosts``, plans once for all of them. Otherwise returns a host's step in a turn."""
+    """An action that runs on the controller."""
 
     _requires_connection = False
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step in ``turn``."""
         if arguments["plan"] is not None:
             return step_of(variables[arguments["plan"]], arguments["turn"], variables)
         refuse_free(self._task)
@@ -43,7 +44,10 @@ class ActionModule(Action):
 
 
 def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars: t.Any) -> Reboots:
-    """:raises InvalidInput: a selected host is not in the run, or no host was observed."""
+    """Plan the reboots of the observed hosts. The plan's text has a note for each absent host.
+
+    :raises InvalidInput: a selected name is not the host or member name of an observed host.
+    """
     registries, dns_hosts = set(arguments["registries"]), set(arguments["dns_hosts"])
     places, notes = [], []
     allowing = {_key(host, registries) for host in hosts for spec in [read_spec(host)] if spec and spec.allow_downtime}
@@ -67,11 +71,11 @@ def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars
 
 
 def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> bool:
-    """Whether this process ends when the machine of a host reboots, however Ansible reaches it.
+    """Return whether rebooting the observed host would end this Ansible process, whatever the connection type.
 
-    That is so for any process of the machine, in a container, too, as they have its boot ID. But the reboot of a
-    container only ends what is in the same one: these have a number that no other namespace of the machine has. A
-    machine ID would not do, as clones and containers may share it, and a controller in a container has another one.
+    All processes of a machine share its boot ID, even in containers. Rebooting a container only ends the processes in
+    its PID namespace, so the namespaces are compared as well. The machine ID is not suitable: clones and containers may
+    share it, and a controller in a container has a different machine ID.
     """
     if str(variables.get("ansible_connection", "")).endswith("local"):
         return True
@@ -80,7 +84,7 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
 
 
 def _by_hand(host: PlayHost, observed: ObservedHost) -> str:
-    """The command by which somebody on the machine reboots it."""
+    """Return the command that an operator runs on the machine to reboot it manually."""
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
         return "reboot"
@@ -89,14 +93,18 @@ def _by_hand(host: PlayHost, observed: ObservedHost) -> str:
 
 
 def _key(host: PlayHost, registries: t.Container[str]) -> str:
-    """The title of a host's cluster. A registry may have the name of the cluster that it is for."""
+    """Return the title of a host's cluster, which is ``cluster NAME`` or, for a discovery service, ``registry NAME``.
+
+    The prefix is needed because a discovery service may have the same name as the cluster that uses it.
+    """
     return f"{'registry' if host.known.host in registries else 'cluster'} {host.known.cluster}"
 
 
 def step_of(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The host's step in this turn, or an empty one.
+    """Return a task result with this host's step in the given turn, or with an empty step.
 
-    Fails in turn 0 if its cluster is refused, and later if a machine that had to be back first is not.
+    The result is a failure in turn 0 if the host's cluster was refused, and in the host's own turn if a host that had
+    to reboot earlier has failed.
     """
     host = str(variables["inventory_hostname"])
     step = planned["steps"].get(host) or {}

@@ -10,6 +10,6 @@ from ..plugin_utils._ansible.action import ModuleAction
 
 
 class ActionModule(ModuleAction):
-    """Passes the options on, and filters the result."""
+    """An action that passes its options to the module, and filters the result."""
 
     module = "reconnect"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Adds upstream's checksums to the options, and copies an archive from the controller, if that is the next source."""
+"""Runs the module ``release``, and copies an archive from the controller if that is the next source."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _CHECKSUMS = os.path.join(os.path.dirname(os.path.dirname(__file__)), "plugin_ut
 
 
 class ActionModule(CopyingAction):
-    """Runs the module of this name."""
+    """An action that adds the upstream checksums to the options and hides the passwords in URLs."""
 
     module = "release"
 
@@ -30,21 +30,22 @@ class ActionModule(CopyingAction):
 
 
 def with_separate_passwords(options: Result) -> Result:
-    """Return the options with the passwords of all URLs in ``passwords_from``, which Ansible does not log."""
+    """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log."""
     try:
         sources, known = (list(map(str, TYPES["list"](options.get(name) or []))) for name in _WITH_URLS)
     except ValueError:
-        return options  # the module says what is wrong with them
+        return options  # the module reports the invalid option
     with_passwords = [url for url in (*sources, *known) if without_password(url) != url]
     masked = {"sources": list(map(without_password, sources))} if sources else {}
     return {**options, **masked, "passwords_from": with_passwords}
 
 
 def with_checksums(options: Result) -> Result:
-    """The options with the sha256 of upstream's archives of this version, except for those that ``checksums`` has.
+    """Return the options with the upstream SHA-256 checksums of the version added to ``checksums``.
 
-    They are from the ``SHA256SUMS`` that upstream publishes with each release, as recorded by the kubespray project. A
-    version that is not listed is verified by the ``SHA256SUMS`` beside its archive.
+    The user's checksums take precedence. The upstream checksums come from the ``SHA256SUMS`` file of each etcd release,
+    as recorded by the kubespray project. A version that is not listed is verified with the ``SHA256SUMS`` file next to
+    its archive.
     """
     version = str(Version.parse_or_none(str(options.get("version"))))
     upstream = json.loads(read_text(_CHECKSUMS)).get(version)
@@ -53,5 +54,5 @@ def with_checksums(options: Result) -> Result:
         for written_version, own in to_dict(options.get("checksums")).items():
             checksums[written_version] = {**checksums.get(written_version, {}), **own}
     except (TypeError, ValueError):
-        return options  # the module says what is wrong with them
+        return options  # the module reports the invalid option
     return {**options, "checksums": checksums}

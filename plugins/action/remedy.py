@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the playbooks that alerts call for, and reports what a person has to do."""
+"""Runs the playbooks that fix firing alerts, and reports the problems that need an operator."""
 
 from __future__ import annotations
 
@@ -33,16 +33,21 @@ from ..plugin_utils._reports.remedies.decide import (
 )
 from ..plugin_utils._reports.remedies.inventory import Inventory
 
-# It is sent again with each notification. It ends when a playbook has helped, or soon after the last notification.
+# A notice is sent again with each notification. It is resolved when a playbook has fixed the problem, or expires this
+# long after the last notification.
 NOTICE_LIFE = dt.timedelta(hours=1)
 
 
 class ActionModule(Action):
-    """Runs on the controller."""
+    """An action that runs on the controller."""
 
     _requires_connection = False
 
     def act(self, options: Result, _variables: Result) -> Result:
+        """Run the playbooks for the alerts, and fail with the notices if a cluster needs an operator.
+
+        If ``alertmanager`` is set, the notices are also sent there, and the notices of repaired clusters are resolved.
+        """
         inventory = Inventory(options["inventory"], self._loader)
         due = remedies(decoded(options["alerts"]))
         with changing(inventory.directory, "written"):
@@ -58,9 +63,9 @@ class ActionModule(Action):
 
 
 def decoded(alerts: str) -> list[dict[str, t.Any]]:
-    """The alerts, which are JSON with percent-encoding.
+    """Parse a percent-encoded JSON list of alerts.
 
-    :raises InvalidInput: they are not.
+    :raises InvalidInput: the string is not such a list, or an alert has no labels.
     """
     try:
         return [{**alert, "labels": dict(alert["labels"])} for alert in json.loads(urllib.parse.unquote(alerts))]
@@ -69,9 +74,9 @@ def decoded(alerts: str) -> list[dict[str, t.Any]]:
 
 
 def moment(text: str) -> float:
-    """A time of ansible-rulebook, in seconds since the epoch.
+    """Convert a timestamp from ansible-rulebook to seconds since the epoch.
 
-    :raises InvalidInput: it is none.
+    :raises InvalidInput: the string is not a timestamp.
     """
     try:
         return epoch_of(text)
@@ -80,9 +85,10 @@ def moment(text: str) -> float:
 
 
 def answer(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
-    """Carry out the remedies for clusters of the inventory, unless that was done after the alerts were received.
+    """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
 
-    Returns the notices for a person, by cluster: after one, nothing more is done to the cluster.
+    A remedy is skipped if it has already run since the alerts were ``received``. A cluster has a notice if its remedy
+    must not run or has failed, and no further remedy runs for that cluster.
 
     :raises OSError: an attempt cannot be recorded.
     """
@@ -104,7 +110,9 @@ def answer(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, ch
 
 
 def carry_out(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
-    """Run the command, and return why it did not help; empty if it did.
+    """Run the remedy's playbook, and return why it failed, or an empty string on success.
+
+    The attempt and its outcome are recorded. With ``check``, the playbook runs in check mode and nothing is recorded.
 
     :raises OSError: the attempt cannot be recorded.
     """
@@ -119,16 +127,18 @@ def carry_out(inventory: Inventory, remedy: Remedy, command: list[str], *, check
 
 
 def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
-    """Send the notices as alerts, which reach people as all others do. An empty one ends that of the cluster.
+    """Send each cluster's notice to Alertmanager as the alert ``etcdNeedsPerson``.
 
-    :raises OSError: Alertmanager did not accept them.
+    An empty notice resolves the cluster's alert.
+
+    :raises OSError: Alertmanager did not accept the alerts.
     """
     now = dt.datetime.now(dt.timezone.utc)
     alerts = [
         {
             "labels": {"alertname": "etcdNeedsPerson", "cluster": cluster, "severity": "critical"},
             "annotations": {"summary": text.partition("\n")[0], "description": text},
-            "startsAt": now.isoformat(),  # else Alertmanager shows the end as the beginning
+            "startsAt": now.isoformat(),  # otherwise Alertmanager shows the end time as the start time
             "endsAt": (now + NOTICE_LIFE if text else now).isoformat(),
         }
         for cluster, text in notices.items()

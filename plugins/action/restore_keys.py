@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the module ``restore_keys`` with a moment in the time zone of the controller."""
+"""Runs the module ``restore_keys``, and interprets the point in time in the controller's time zone."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ..plugin_utils._ansible.action import Action, Result, with_epoch
 
 
 class ActionModule(Action):
-    """The module gets seconds since the epoch."""
+    """An action that passes the point in time to the module as seconds since the epoch."""
 
     def act(self, options: Result, variables: Result) -> Result:
         return self.call("restore_keys", with_epoch(options), variables)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Prints a text as it is."""
+"""Prints a string without Ansible's JSON formatting."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..plugin_utils._ansible.output import show
 
 
 class ActionModule(Action):
-    """Runs on the controller."""
+    """An action that prints the option ``text`` on the controller."""
 
     _requires_connection = False
 

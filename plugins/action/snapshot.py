@@ -13,11 +13,16 @@ from ..plugin_utils._ansible.transfer import TransferringAction
 
 
 class ActionModule(TransferringAction):
-    """The option ``fetch`` is a directory on the controller; the module gets one on the host."""
+    """An action that can fetch the snapshot to the controller."""
 
     TRANSFERS_FILES = True
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Run the module and, except in check mode, copy the snapshot to the controller directory ``fetch``.
+
+        The module's own ``fetch`` option is a directory on the host. The result has the path of the copy in
+        ``fetched``.
+        """
         directory = options.pop("fetch", None)
         fetch = {"fetch": os.path.expanduser(str(directory))} if directory and not self._task.check_mode else {}
         result = self._execute_with_files("snapshot", with_epoch(options), variables, fetch=fetch)

@@ -21,7 +21,7 @@ from ..plugin_utils._reports.status.table import table
 
 
 class ActionModule(Action):
-    """Runs once for all clusters."""
+    """An action that runs once for all clusters, on the controller."""
 
     _requires_connection = False
     BYPASS_HOST_LOOP = True

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Carries out a host's step of a turn."""
+"""Runs one host's step of a turn."""
 
 from __future__ import annotations
 
@@ -29,9 +29,14 @@ _RETURN_AFTER = 5.0  # seconds after which a server that cannot start has usuall
 
 
 class ActionModule(TransferringAction):
-    """Runs the modules that the step needs, and merges their results."""
+    """An action that runs the modules that a step needs, and merges their results."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Run this host's step in the turn ``number``, print its outcome, and return the merged module results.
+
+        If a host that the step depends on has failed, the action fails with ``left`` set and changes nothing, except in
+        the phase ``wait``.
+        """
         plan = variables[arguments["plan"]]
         planned = plan["steps"][arguments["number"]]
         active = active_hosts({*planned["needs"], *planned["hosts"]}, variables, arguments["plan"])
@@ -66,6 +71,7 @@ class ActionModule(TransferringAction):
         return result
 
     def _signer(self, plan: HostPlan, variables: t.Mapping[str, t.Any]) -> Sign:
+        """Return a function that signs the host's certificates with the CAs in its TLS directory."""
         trusted = plan.spec["connections"]
         return sign_for(
             directory_of(self._loader, self._templar, variables, plan.spec["tls_dir"]),
@@ -77,7 +83,10 @@ class ActionModule(TransferringAction):
         )
 
     def _failed(self, needed: t.Iterable[str], active: t.Container[str], variables: t.Mapping[str, t.Any]) -> list[str]:
-        """The failed hosts that prevent this step, without those that only stopped because of others."""
+        """Return the ``needed`` hosts that have failed and therefore block this step.
+
+        Hosts that only stopped because another host failed are left out, unless there are no other failed hosts.
+        """
         failed = [host for host in needed if host not in active]
         results = {host: raw_variables(variables["hostvars"], host).get(_REGISTERED) or {} for host in failed}
         return [host for host in failed if not results[host].get("left")] or failed
@@ -85,7 +94,10 @@ class ActionModule(TransferringAction):
     def _call_all(
         self, calls: Calls, login: t.Mapping[str, str], variables: dict[str, t.Any], restic: t.Mapping[str, str]
     ) -> dict[str, t.Any]:
-        """Run the modules in order. Returns the last result, with the changes, warnings and diffs of all."""
+        """Run the modules that ``calls`` yields until one fails, and send each result back to the generator.
+
+        Return the last result, merged with the changed flags, warnings and diffs of all results.
+        """
         merged: dict[str, t.Any] = {"changed": False}
         result: dict[str, t.Any] = {}
         lists: dict[str, list[t.Any]] = {"diff": [], "warnings": []}
@@ -118,13 +130,16 @@ class ActionModule(TransferringAction):
 
 
 def last_change(variables: t.Mapping[str, t.Any]) -> float:
-    """When the host's instance was last changed, as the plan has seen it; 0 without a change."""
+    """Return the time of the instance's last recorded change in the plan's observation, or 0 if there is none."""
     files = variables.get(OBSERVED, {}).get("server", {}).get("files", {})
     return max((change["time"] for change in files.get("past_changes") or ()), default=0.0)
 
 
 def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], plan: str) -> set[str]:
-    """Those that have not failed since the plan was made, not even if the role is in a block with ``rescue``."""
+    """Return the subset of ``hosts`` that have not failed since the plan was made.
+
+    A failure counts even if a ``rescue`` block around the role has handled it.
+    """
     variables_by_host = {
         host: raw_variables(variables["hostvars"], host)
         for host in hosts & set(map(str, variables["ansible_play_hosts"]))
@@ -137,10 +152,12 @@ def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], pl
 
 
 def timing_of(planned: t.Mapping[str, t.Any], active: t.Container[str], *, phase: str, last: bool) -> Timing:
-    """How to wait for servers that need each other.
+    """Return how a step waits for servers that need each other to become healthy.
 
-    The first phase returns after a moment, when it is known which servers failed and whether the others can become
-    healthy. ``last``: that phase is over.
+    The first wait returns after a few seconds. By then it is known which servers have failed, and whether enough
+    servers remain to become healthy.
+
+    :param last: whether this is the final wait, which does not return early.
     """
     failed = tuple(host for host in planned["hosts"] if host not in active)
     too_few = len(planned["hosts"]) - len(failed) < planned["enough"]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Converges a cluster's authentication and users to the role's variables, through one of its hosts."""
+"""Applies the role's authentication and user variables to a cluster, through one of its hosts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id"
 
 
 class ActionModule(Action):
-    """The module ``auth``, with the connection that the plan has for this host."""
+    """An action that runs the module ``auth`` with the connection options from this host's plan."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
         member = variables[arguments["plan"]]["member"]

@@ -14,9 +14,13 @@ from ..plugin_utils._ansible.compat import enclosing_includes
 
 
 class ActionModule(ValidatingAction):
-    """For roles and tasks that do not observe the host, which validates the variables, too."""
+    """An action for roles and task files that do not run ``observe``, which also validates the variables."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Validate the role's variables, and fail if ``--skip-tags`` skips the role's ``required_tag``.
+
+        Warn if ``--tags`` selects the include of the role but not the role's tasks.
+        """
         required_tag = arguments["required_tag"]
         if required_tag in variables.get("ansible_skip_tags", ()):
             role = variables["ansible_role_name"]

@@ -47,7 +47,10 @@ _MODE = 0o644
 
 
 def mixed(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
-    """What hosts with one cluster name are in, if these are several clusters: from the result of the status."""
+    """Return the cluster names in a status result whose hosts belong to several etcd clusters.
+
+    Each name maps to a list with the ``id`` and the ``hosts`` of each of those clusters.
+    """
     return {
         cluster["name"]: [
             {"id": part["id"], "hosts": [row["host"] for row in part["rows"] if row["host"]]}
@@ -61,9 +64,12 @@ def mixed(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
 def summary(
     stats: t.Any, failures: t.Mapping[str, t.Mapping[str, t.Any]], *, check_mode: bool = False
 ) -> dict[str, t.Any]:
-    """What the file contains. ``stats`` are Ansible's, ``failures`` the results of the last failed task of each host.
+    """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
 
-    A host that a rescue has saved has not failed. A run without any host has.
+    A host whose failure was rescued does not count as failed. A run without any host counts as failed.
+
+    :param stats: Ansible's statistics of the run.
+    :param failures: the result of each host's last failed task.
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
     refusals = {
@@ -92,7 +98,7 @@ def summary(
 
 
 class CallbackModule(CallbackBase):
-    """Collects failures, and writes the file at the end."""
+    """A callback that collects failures, and writes the outcome file at the end of the run."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "notification"
@@ -108,19 +114,19 @@ class CallbackModule(CallbackBase):
         remove_file(self._path)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        """Keep the result."""
+        """Record the result as the host's last failure, unless the task ignores errors."""
         if not ignore_errors:
             outcome = read_task_outcome(result)
             self._failures[outcome.host] = outcome.result
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Keep what the status shows."""
+        """Record which cluster names ``quorum.etcd.status`` found to span several clusters."""
         outcome = read_task_outcome(result)
         if outcome.action == "quorum.etcd.status":
             self._mixed = mixed(outcome.result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
-        """Write the file."""
+        """Write the outcome file."""
         content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
         write_whole(self._path, json.dumps(content, indent=2) + "\n", _MODE)

@@ -60,9 +60,9 @@ from ansible.errors import AnsibleUndefinedVariable
 
 
 def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """See the documentation above.
+    """Return the DNS domains and servers of the given hosts, as a value for ``dnsmasq_etcd_domains``.
 
-    :raises FilterFailed: variables are not valid.
+    :raises FilterFailed: a host's variables are invalid or undefined.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput
@@ -85,5 +85,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """By name."""
+        """Return the filters by name."""
         return {"dns_domains": dns_domains}

@@ -56,9 +56,9 @@ import typing as t
 
 
 def scrape_targets(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """See the documentation above.
+    """Return the Prometheus scrape targets of the given hosts, with their labels.
 
-    :raises FilterFailed: variables are not valid.
+    :raises FilterFailed: a host's variables are invalid.
     """
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.errors import InvalidInput
@@ -76,5 +76,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """By name."""
+        """Return the filters by name."""
         return {"scrape_targets": scrape_targets}

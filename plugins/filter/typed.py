@@ -51,9 +51,10 @@ import typing as t
 
 
 def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its option
-    """See the documentation above.
+    """Convert a variable's value to the type ``list``, ``dict`` or ``text``.
 
-    :raises FilterFailed: the value cannot be converted. The message does not contain it, as it may be vaulted.
+    :raises FilterFailed: the type is unknown, or the value cannot be converted. The message does not contain the value,
+        which may be a secret from a vault.
     """
     # Imported late: Ansible turns an error at import, such as that for an old ansible-core, into a missing filter.
     from ..plugin_utils._ansible.compat import FilterFailed
@@ -71,5 +72,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """By name."""
+        """Return the filters by name."""
         return {"typed": typed}

@@ -85,12 +85,12 @@ _CONNECTION = (*_FILES, "user", "password")
 
 
 class InventoryModule(BaseInventoryPlugin, Cacheable):
-    """Asks one member for the list."""
+    """An inventory plugin that reads the member list from the first endpoint that responds."""
 
     NAME = "quorum.etcd.members"
 
     def verify_file(self, path: str) -> bool:
-        """Whether the file is for this plugin."""
+        """Return whether the file is readable and its name ends in ``etcd_members.yml`` or ``.yaml``."""
         return bool(super().verify_file(path)) and path.endswith(("etcd_members.yml", "etcd_members.yaml"))
 
     def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
@@ -109,16 +109,25 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
             if self.get_option("cache"):
                 self._cache[key] = members
         for member in members:
-            self._add(as_data(member))  # never a template; a cache does not keep that
+            self._add(as_data(member))  # the cache does not preserve the mark that prevents templating
 
     def _path(self, option: str, value: str, inventory: str) -> str:
-        """The path in an option, relative to the inventory file. Earlier versions took the working directory."""
+        """Resolve the path in an option relative to the inventory file.
+
+        For compatibility with earlier versions, use the working directory if the file only exists there.
+        """
         named = os.path.expandvars(os.path.expanduser(str(value)))
         path = existing(os.path.join(os.path.dirname(os.path.abspath(inventory)), named))
         former = str(self.get_option(option))
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _members(self) -> list[dict[str, t.Any]]:
+        """Query the cluster, and return the name, ID, role and URLs of each member.
+
+        Members that share a name are named after their IDs.
+
+        :raises AnsibleParserError: no endpoint returns the member list or the status.
+        """
         connection: dict[str, t.Any] = {name: self.get_option(name) or None for name in _CONNECTION}
         connection.update(self._files)
         try:
@@ -140,6 +149,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         ]
 
     def _add(self, member: t.Mapping[str, t.Any]) -> None:
+        """Add a member to the inventory as a host, with its groups and variables."""
         inventory: t.Any = self.inventory
         name, group = member["name"], self.get_option("group")
         groups = {"leader": "etcd_leader", "follower": "etcd_followers", "learner": "etcd_learners"}

@@ -116,16 +116,16 @@ from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
 
 
 class LookupModule(LookupBase):
-    """Reads all keys over the same connections."""
+    """A lookup that reads all requested keys over the same connections."""
 
     def run(
         self, terms: t.Sequence[t.Any], variables: t.Mapping[str, t.Any] | None = None, **options: t.Any
     ) -> list[t.Any]:
-        """See the documentation above.
+        """Return the value of each key in ``terms`` or, with ``prefix``, a dictionary for each prefix.
 
-        :raises LookupFailed: a key does not exist, or etcd cannot be read.
+        :raises LookupFailed: a key does not exist and there is no ``default``, or etcd cannot be read.
         """
-        # Ansible hands over variables as they are written, with their templates.
+        # Ansible passes variables without evaluating their templates.
         templar: t.Any = self._templar
         own = {name: value for name, value in (variables or {}).items() if name.startswith("quorum_etcd_")}
         self.set_options(var_options=templar.template(own), direct=options)
@@ -140,6 +140,12 @@ class LookupModule(LookupBase):
             raise LookupFailed(str(error)) from None  # Ansible would add the message of each cause
 
     def _read(self, clients: t.Sequence[t.Any], key: str, *, required: bool) -> t.Any:
+        """Return the value of a key or, with the option ``prefix``, a dictionary of all keys with that prefix.
+
+        A missing key gives the option ``default``.
+
+        :raises LookupFailed: the key is missing and ``required``.
+        """
         prefix = self.get_option("prefix")
         entries, _count = read_keys(clients, key, prefix=prefix, form=self.get_option("format"))
         if prefix:

@@ -52,10 +52,13 @@ _DEFAULT = "/etc/ansible/hosts"
 
 
 class LookupModule(LookupBase):
-    """See the documentation above."""
+    """A lookup that fails if an inventory group is missing or empty."""
 
     def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
-        """:raises LookupFailed: a group has no hosts."""
+        """Return the group names in ``terms`` after checking that each group has hosts.
+
+        :raises LookupFailed: a group has no hosts.
+        """
         self.set_options(var_options=variables, direct=kwargs)
         groups = (variables or {}).get("groups", {})
         sources = (variables or {}).get("ansible_inventory_sources") or ()
@@ -68,6 +71,12 @@ class LookupModule(LookupBase):
 def _require(
     groups: t.Mapping[str, t.Sequence[str]], name: str, instead: t.Sequence[str], sources: t.Sequence[str]
 ) -> None:
+    """Check that the group ``name`` has hosts.
+
+    The group may be empty if all hosts are in the groups ``instead``, or if Ansible only lists or checks syntax.
+
+    :raises LookupFailed: the group has no hosts.
+    """
     hosts = set(groups.get("all", ()))
     others = {host for group in instead for host in groups.get(group, ())}
     if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _NO_RUN)):
@@ -76,6 +85,7 @@ def _require(
 
 
 def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
+    """Return a message that explains why the group has no hosts, and how to correct the inventory."""
     missing = [source for source in sources if "," not in source and not os.path.exists(source)]
     if [source for source in missing if source != _DEFAULT]:
         return f"the inventory {', '.join(missing)} does not exist. Correct its name after -i or in ansible.cfg."

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What members need to find each other, and then the members.
+# Sets up DNS and the discovery services, which members need to find each other, and then the clusters.
 ---
-# DNS records are for http or https, depending on what the members serve.
+# The SRV record names depend on whether the members serve http or https.
 - name: Observe clusters with DNS records
   hosts: >-
     {{ groups['etcd'] | default([])

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Reads running clusters that something else has set up, and writes the inventory that describes them. Nothing is
-# changed on the hosts. They need no group: a list of hosts is enough.
+# Observes running clusters that another tool or a person has set up, and writes an inventory that describes them.
+# Nothing is changed on the hosts. The hosts need no inventory group: a host list is enough.
 - name: Describe running clusters
   hosts: "{{ lookup('quorum.etcd.required_group', 'etcd' if groups['etcd'] | default([]) else 'all') }}"
   gather_facts: false

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Takes one snapshot of each cluster now, proves it, and copies it to the controller.
+# Takes one snapshot of each cluster now, verifies the snapshot, and copies it to the controller.
 - name: Back up the clusters
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Gives free space in the members' databases back, one member at a time. If a cluster refuses writes for lack of space,
-# it accepts them again afterwards.
+# Releases the free space in the members' databases, one member at a time. Also clears the NOSPACE alarm, so that a
+# cluster that ran out of space accepts writes again.
 - name: Defragment the clusters
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false

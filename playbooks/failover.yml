@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Lets the members in the data center etcd_failover_to serve after the other one is lost, with the newest data that is
-# left. To change sides while the cluster serves, use the playbook switchover.
+# Fails over to the standby data center etcd_failover_to after the primary is lost, with the newest surviving data. If
+# the cluster is still available, use the playbook switchover instead.
 - name: Let the other data center serve
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
   vars:
-    # Connections that an earlier run has left open to a host that is lost now would hang.
+    # Do not reuse SSH connections from an earlier run: a connection to a lost host would hang.
     ansible_ssh_extra_args: >-
       {{ hostvars[inventory_hostname].ansible_ssh_extra_args | default('') }}
       -o ControlPath=none -o ServerAliveInterval=5

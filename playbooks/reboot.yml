@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Reboots the machines that need it, or those that etcd_reboot names: one of each cluster at a time.
+# Does a rolling reboot of the machines that need a reboot, or of the hosts in etcd_reboot, one per cluster at a time.
 - name: Reboot the machines
   hosts: >-
     {{ (groups[lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true))] | default([])
@@ -16,7 +16,7 @@
         tasks_from: reboot
         rolespec_validate: false
       vars:
-        # With a limit, too: the members that are left out still count.
+        # Includes the hosts that --limit excludes, because their members still count for the quorum.
         __etcd_hosts: "{{ (__etcd_inventory_hosts + ansible_play_hosts_all) | unique }}"
         __etcd_inventory_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
         __etcd_discovery_hosts: "{{ groups['etcd_discovery'] | default([]) }}"

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Restores clusters from what etcd_restore names: a moment, latest, survivors, restic, or a file on the controller. With
-# --check, the restore is rehearsed, and the clusters are not changed.
+# Restores clusters from the source in etcd_restore: a point in time, latest, survivors, restic, or a file on the
+# controller. With --check, it does a test restore and does not change the clusters.
 - name: Restore the clusters
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Without DNS hosts and registries, each of their plays would only print that no hosts matched. An inventory without
-# members may get all of its hosts during the run.
+# Without DNS hosts and discovery services, the plays in _services.yml would only print "no hosts matched". They are
+# still used if the group etcd is missing, because an earlier play may add all hosts during the run.
 - name: Manage etcd clusters
   ansible.builtin.import_playbook: >-
     {{ '_clusters.yml' if groups['etcd'] is defined and groups['dns'] is not defined

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Lets the members in the data center etcd_switchover_to serve, and the others stand by. The cluster serves meanwhile.
+# Makes the members in the data center etcd_switchover_to the voters, and the other members the standby members. The
+# cluster keeps serving clients.
 - name: Change sides
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false

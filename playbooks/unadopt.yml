@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Puts the units in charge again that ran adopted members before, one member at a time. The data stays as it is. Nothing
-# changes unless all members can return, and after a failure no further member is changed.
+# Returns adopted members to the units that ran them before, one member at a time, and keeps their data. Nothing is
+# changed unless all members can return. After a failure, no further member is changed.
 - name: Check that all members can return to their former units
   hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
   gather_facts: false

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Five machines and a registry of your own, through which the first three find each other. The other two run proxies.
+# Five machines and a self-hosted discovery service. The first three machines find each other through the service and
+# become members. The other two run proxies.
 etcd_discovery:
   hosts:
     registry1: {ansible_host: 192.0.2.21}

@@ -21,7 +21,7 @@ etcd:
     etcd_container_network: bridge
     etcd_container_engine_install: true
 
-    # The second is used if the first is unreachable.
+    # The second source is used if the first is unreachable.
     etcd_image: gcr.io/etcd-development/etcd:v{{ etcd_version }}
     etcd_image_sources:
       - gcr.io/etcd-development/etcd:v{{ etcd_version }}

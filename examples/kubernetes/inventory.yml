@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# An etcd cluster for Kubernetes, on machines of its own.
+# An external etcd cluster for Kubernetes, on dedicated machines.
 etcd:
   hosts:
     etcd1: {ansible_host: 192.0.2.11}

@@ -16,7 +16,7 @@ etcd:
     # All files are in the home directory, unless ETCD_LOCAL_DIR is set.
     etcd_procfile_dir: "{{ lookup('ansible.builtin.env', 'ETCD_LOCAL_DIR') | default(local_default, true) }}"
     local_default: "{{ lookup('ansible.builtin.env', 'HOME') }}/.local/share/quorum-etcd/local"
-    # Install it next to ansible-playbook: pip install honcho. Or set another path.
+    # Install honcho next to ansible-playbook (pip install honcho), or set another path.
     etcd_procfile_runner: "{{ ansible_playbook_python | dirname }}/honcho"
 
     etcd_address: 127.0.0.1

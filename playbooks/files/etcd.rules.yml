@@ -8,7 +8,7 @@ groups:
   - name: etcd
     rules:
       - alert: etcdInsufficientMembers
-        # Of two data centers, only one has votes. Learners that are down do not show what they are.
+        # With two data centers, only one has voters. A member that is down does not report whether it is a learner.
         expr: |
           max by (cluster) (
             avg by (cluster, datacenter) (up{job="etcd"} unless on (cluster, instance) etcd_server_is_learner == 1)
@@ -22,8 +22,8 @@ groups:
             Only {{ $value | humanizePercentage }} of its members answer, and writes fail. Start the others with
             quorum.etcd.site.
       - alert: etcdClustersMixed
-        # A cluster has one leader, and two for a moment. Without this alert, a good cluster hides what is wrong with
-        # another one.
+        # A cluster has one leader, or briefly two. Without this alert, a healthy cluster would hide the problems of
+        # another cluster with the same label.
         expr: count by (cluster) (etcd_server_is_leader{job="etcd"} == 1) > 1
         for: 3m
         labels:
@@ -49,8 +49,8 @@ groups:
           summary: The member {{ $labels.instance }} of the etcd cluster {{ $labels.cluster }} has no leader.
           description: Check its connection to the other members at their peer port.
       - alert: etcdAlarm
-        # The requests that alarms reject. etcd's own metric of alarms counts repeated ones that have ended, and after a
-        # restart none.
+        # Counts the requests that alarms reject. etcd's own alarm metric still counts a repeated alarm after it has
+        # been cleared, and counts no alarms after a restart.
         expr: |
           label_replace(
             label_replace(
@@ -106,7 +106,7 @@ groups:
           summary: The disk of {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }} is slow.
           description: >-
             It takes {{ $value | humanizeDuration }} to store a write. Above 1 s, the cluster often elects a new leader.
-      # The following alerts with the label finding are those that quorum.etcd.status has, too: docs/slow.md.
+      # The following alerts with the label finding match the findings of quorum.etcd.status; see docs/slow.md.
       - alert: etcdDiskBelowRecommendation
         expr: |
           histogram_quantile(
@@ -142,7 +142,7 @@ groups:
             Set heartbeat-interval to more than the round trip, and election-timeout to ten times as much. A round trip
             takes up to {{ $value | humanizeDuration }}. Silence this alert if heartbeat-interval is above that.
       - alert: etcdLeaderUnstable
-        # The first leader that a member sees after its start is no change. Prometheus extrapolates increases.
+        # The first leader that a member sees after it starts is not a change. Prometheus extrapolates increases.
         expr: |
           round(
             max by (cluster) (
@@ -158,7 +158,7 @@ groups:
           description: >-
             Look for a slow disk or network, and for busy CPUs on the leader. Changes are counted for an hour.
       - alert: etcdMemberLags
-        # A member that has applied nothing since its start has 0. Learners are new, or their data center stands by.
+        # A member that has applied nothing since it started reports 0. Learners are new or standby members.
         expr: |
           max by (cluster) (etcd_server_proposals_committed_total{job="etcd"} offset 1m)
             - on (cluster) group_right () (

@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Receives alerts from Prometheus' Alertmanager, and repairs etcd clusters: docs/alerts.md. Which alert leads to which
-# playbook is in plugins/plugin_utils/_reports/remedies/decide.py.
+# Receives alerts from Prometheus Alertmanager, and repairs etcd clusters; see docs/alerts.md. The playbook for each
+# alert is chosen in plugins/plugin_utils/_reports/remedies/decide.py.
 - name: Answer the alerts of etcd clusters
-  # The task runs on the controller. ansible-rulebook only needs any one host.
+  # The action runs on the controller, but ansible-rulebook requires a host. Any single host will do.
   hosts: all[0]
-  # The lock makes notifications wait for each other. With the strategy sequential, Alertmanager would have to wait:
-  # it gives up after a while and sends them again, and a new one would come after all that has piled up.
+  # The lock below serializes the notifications. The strategy sequential would block Alertmanager, which times out and
+  # resends its notifications, so a new notification would queue behind all the repeats.
   execution_strategy: parallel
   sources:
     - name: alertmanager

@@ -16,7 +16,7 @@
   failed_when: false
   when: ansible_facts['os_family'] == 'Debian'
 
-# The package cache may be outdated or empty. Not a rescue block, since other hosts would not wait for it.
+# Retries in case the package cache is outdated or empty. Other hosts would not wait for a rescue block.
 - name: Update the package cache and install
   ansible.builtin.apt:
     name: "{{ __dnsmasq_packages }}"

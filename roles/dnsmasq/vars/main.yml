@@ -14,7 +14,7 @@ __dnsmasq_resolv_conf:
   fallback: "{{ dnsmasq_fallback | bool }}"
   verify_names: "{{ (__dnsmasq_names + (dnsmasq_prove | quorum.etcd.typed('list'))) | unique }}"
 
-# By OS family: what the module quorum.etcd.dnsmasq may miss, and the packages that have it.
+# By OS family: each dependency that the module quorum.etcd.dnsmasq may report as missing, with its packages.
 __dnsmasq_families:
   Debian: {dnsmasq: [dnsmasq-base, python3-dnspython], dnspython: [python3-dnspython]}
   RedHat: {dnsmasq: [dnsmasq, python3-dns], dnspython: [python3-dns]}
@@ -24,7 +24,7 @@ __dnsmasq_family: >-
   ~ '. Choose other hosts for the group dns, or add the records to your own DNS.')) }}
 __dnsmasq_packages: "{{ __dnsmasq_family[__dnsmasq_result.missing] }}"
 
-# The firewall, and its zone with the address at which others know the host.
+# The host's firewall, and the zone that contains the address at which other hosts reach this host.
 __dnsmasq_firewall: "{{ __dnsmasq_served.firewall | default(__dnsmasq_result.firewall) or {} }}"
 __dnsmasq_address: "{{ ansible_host | default(inventory_hostname) }}"
 __dnsmasq_zone: >-

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The inventory may be that of another tool, whose variables can have the same names: few are used.
+# The inventory may belong to another tool whose variables have the same names, so this task uses few variables.
 - name: Observe the running servers
   quorum.etcd.server_info:
     service: "{{ etcd_service }}"
@@ -14,6 +14,6 @@
     client_key: "{{ etcd_connect_client_key | quorum.etcd.typed('text') | default(omit, true) }}"
   register: __etcd_observed
 
-# See status.yml.
+# See status.yml for why this is a separate file.
 - name: Write the inventory
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/adopt.yml"

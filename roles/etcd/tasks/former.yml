@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A moment from before a downgrade. Which release it needs is only known to the host that reads it, or to a repository.
+# Restoring a point in time from before a downgrade needs the release that ran at that time. The plan cannot know that
+# release, which only the reading host or the restic repository has recorded.
 - name: Install the release of that time
   ansible.builtin.include_tasks: >-
     {{ role_path }}/tasks/install/{{ 'release' if __etcd_result.needs.release is match('/') else 'image' }}.yml

@@ -6,7 +6,7 @@
   quorum.etcd.validate:
   tags: always
 
-# No task asks the cluster, unless a host lacks the etcd that reads the log.
+# No task queries the cluster, unless a host lacks the etcd binary that is needed to read the WAL archive.
 - name: See how much of the log each host has
   quorum.etcd.history_info:
     <<: &place
@@ -20,7 +20,7 @@
     entries: []
   register: __etcd_log
 
-# See status.yml.
+# See status.yml for why this is a separate file.
 - name: Choose who reads
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/history.yml"
 

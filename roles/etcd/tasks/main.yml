@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Reports tags that would leave out the tasks below. A run without --tags and --skip-tags does not have this task.
+# Reports tags that would skip the tasks below. This task only runs with --tags or --skip-tags.
 - name: Validate the tags and variables
   quorum.etcd.validate:
     required_tag: install

@@ -14,7 +14,7 @@
 
 - name: Carry out the plan
   module_defaults:
-    # Without results: ansible-core before 2.19 evaluates these for all tasks of the included files.
+    # These defaults must not use task results: ansible-core before 2.19 evaluates them for all included tasks.
     quorum.etcd.turn:
       plan: __etcd_plan
       number: "{{ __etcd_next.turn | default(0) }}"
@@ -23,13 +23,13 @@
       restic: "{{ __etcd_restic }}"
       discovery_password: "{{ etcd_discovery_password | default(omit, true) }}"
   block:
-    # All that any host needs, and nothing else: a file that is included on a condition is skipped on every other host.
-    # The default is also for ansible-core before 2.19: it evaluates this path for imports further inside.
+    # All hosts include the same files, and only files that some host needs. A conditional include would be skipped on
+    # every other host. The default is for ansible-core before 2.19, which also evaluates this path for nested imports.
     - name: Carry out the plan
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/carry_out/{{ __etcd_next.tasks | default('turn') }}.yml"
       loop: "{{ __etcd_planned_tasks }}"
       loop_control:
-        # Another name for each plan: tasks that plan again are inside this loop.
+        # Each plan needs its own loop variable, because the tasks that plan again run inside this loop.
         loop_var: "__etcd_next_{{ __etcd_plans.number | default('') }}"
         label: "{{ 'turn %d' % (__etcd_next.turn + 1) if __etcd_next.turn is defined else __etcd_next.tasks }}"
       vars:

@@ -28,7 +28,7 @@
     - __etcd_observed.spec.python_client == 'venv'
     - not ansible_check_mode
 
-# Written last: a later run compares it.
+# Written last, because a later run compares this file to decide whether the environment is up to date.
 - name: Write what the virtual environment was made with
   ansible.builtin.copy:
     content: "{{ __etcd_observed.spec.python_requirements | join('\n') }}\n"

@@ -5,7 +5,8 @@
 - name: Observe the host
   ansible.builtin.import_tasks: observe.yml
 
-# Carries out none of them. A file that Ansible cannot read ends the whole run, also for members that are stopped then.
+# Parses the user's task file without running it. An unreadable file ends the whole run, which must not happen later,
+# while members are stopped.
 - name: Read your tasks
   ansible.builtin.include_tasks:
     file: "{{ etcd_reboot_tasks | expanduser | realpath }}"
@@ -15,7 +16,7 @@
   run_once: true
   when: etcd_reboot_tasks | default('', true) | length > 0
 
-# See status.yml.
+# See status.yml for why this is a separate file.
 - name: Plan the reboots
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/reboot.yml"
 

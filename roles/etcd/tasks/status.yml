@@ -7,6 +7,6 @@
   vars:
     __etcd_for_status: true
 
-# In a file of its own, so that only hosts for which a condition around the role is true count as the first one.
+# A separate file, so that a task that runs once picks a host for which a condition around the role is true.
 - name: Show the status of the clusters
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/status.yml"

@@ -5,11 +5,12 @@
 - name: Observe the host
   ansible.builtin.import_tasks: observe.yml
 
-# See status.yml.
+# See status.yml for why this is a separate file.
 - name: Ask for confirmation
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/stop.yml"
 
-# A stopping leader waits for a successor, even if that is stopping, too. The last server stops immediately.
+# Leaders stop last: a stopping leader waits to transfer leadership, even to a member that is also stopping. The last
+# running server stops immediately.
 - name: Stop the followers
   quorum.etcd.server: &stopped
     state: stopped

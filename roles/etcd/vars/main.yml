@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The playbooks set these for each group of hosts. They do not use the public variables, which extra variables (-e)
-# would override for all groups.
+# The playbooks set these variables for each group of hosts. They cannot use the public variables, which extra variables
+# (-e) would override for all groups.
 __etcd_hosts: "{{ etcd_hosts | quorum.etcd.typed('list') }}"
 __etcd_other_hosts: []
 __etcd_bootstrap: "{{ etcd_bootstrap }}"
@@ -11,15 +11,16 @@ __etcd_tls: "{{ etcd_tls }}"
 __etcd_discovery_hosts: "{{ etcd_discovery_hosts | quorum.etcd.typed('list') }}"
 __etcd_dns_hosts: "{{ etcd_dns_hosts | quorum.etcd.typed('list') }}"
 
-# Hosts that a play has added belong to no inventory, and those of --inventory=HOST, have "None" as their directory.
-# What the run keeps for them is beside its first inventory.
+# Hosts from add_host have no inventory directory, and hosts from a host list (--inventory=HOST,) have the string
+# "None". The run keeps the files of these hosts next to its first inventory.
 __etcd_inventories: "{{ ansible_inventory_sources | default([], true) | select('exists') | list }}"
 __etcd_first_inventory: "{{ __etcd_inventories | first | default('') }}"
 __etcd_inventory_dir: >-
   {{ inventory_dir if inventory_dir | default('') | string is abs
   else (__etcd_first_inventory if __etcd_first_inventory is directory else __etcd_first_inventory | dirname) }}
 
-# A failover that has no host in etcd_failover_to must fail, even if it reaches no host at all.
+# True for hosts outside etcd_failover_to, which may be unreachable. It is false for all hosts if no host is in
+# etcd_failover_to, because such a failover must fail even if it reaches no host at all.
 __etcd_is_lost_datacenter: >-
   {{ etcd_datacenter | string not in ['', etcd_failover_to | string] and etcd_failover_to | string in
   ansible_play_hosts_all | map('extract', hostvars) | map(attribute='etcd_datacenter', default='') | map('string') }}
@@ -77,13 +78,13 @@ __etcd_addresses:
   static: "{{ __etcd_observed.address }}"
   discovery: "{{ __etcd_observed.address }}"
   dns: "{{ etcd_name }}.{{ etcd_dns_domain }}"
-# The client URLs of hosts that the role has run on earlier in the same run.
+# The client URLs of the discovery hosts, on which the role has run earlier in the same run.
 __etcd_registry_urls: >-
   {{ __etcd_discovery_hosts | map('extract', hostvars) | selectattr('__etcd_plans.client_urls', 'defined')
   | map(attribute='__etcd_plans.client_urls') | map('dict2items') | flatten(1)
   | selectattr('key', 'in', __etcd_discovery_hosts) | map(attribute='value') | flatten | unique | list }}
 __etcd_image_repository: "{{ etcd_image | regex_replace('@.*$') | regex_replace(':[^:/]*$') }}"
-# What can be installed from the packages of a distribution, by its family. The plan refuses what is not here.
+# The packages for each component, by OS family. The plan refuses to install a component that is not listed.
 __etcd_packages:
   Debian:
     etcd: [etcd-server, etcd-client]
@@ -95,13 +96,13 @@ __etcd_packages:
     dnspython: [python3-dns]
 __etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
 __etcd_family_packages: "{{ __etcd_packages[__etcd_observed.server.system.os_family] | default({}) }}"
-# The address on which a proxy listens: the one that etcd itself would listen on.
+# The address on which a proxy listens, which is the address that etcd itself would listen on.
 __etcd_published: >-
   {{ __etcd_plan.spec.listen_address
   | default(__etcd_plan.spec.address if __etcd_plan.spec.address is match('^[0-9.]+$|.*:') else '0.0.0.0', true) }}
 __etcd_desired_address: "{{ etcd_address | default(__etcd_addresses[__etcd_bootstrap], true) }}"
-# Engines do not pass loopback nameservers to a container with its own network, and a DNS host uses itself as
-# nameserver. C libraries support three at most.
+# Container engines do not pass loopback nameservers to a container with its own network, but a DNS host uses loopback
+# as its nameserver. C libraries support at most three nameservers.
 __etcd_container_nameservers:
   bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else [])[:3] }}"
 __etcd_dns_own: "{{ __etcd_dns_hosts | select('eq', inventory_hostname) | list }}"
@@ -116,15 +117,15 @@ __etcd_dns_addresses: >-
   | select('match', '^[0-9.]+$|.*:') | reject('match', '^127[.]|^::1$') | unique | list }}
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
-# The files in tasks/carry_out that come next for a host, which has no part of the plans if it has nothing to do.
+# The files in tasks/carry_out that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.
 __etcd_planned_tasks: >-
   {{ [{'tasks': 'plan'}] if __etcd_made_plans is skipped
   else __etcd_plans.tasks if inventory_hostname in __etcd_plans.hosts else [] }}
-# The parts of hosts that have the text for the end of their cluster's plan, unless a host has failed.
+# The host plans that carry a cluster's closing message (done), for clusters in which no host has failed.
 __etcd_finished: >-
   {{ __etcd_plans.hosts.values() | selectattr('done', 'defined') | selectattr('members', 'subset', ansible_play_hosts)
   | list }}
-# Not with hosts that have failed.
+# Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
 __etcd_plans_again: >-
   {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0
   and not ansible_check_mode }}
@@ -149,10 +150,10 @@ __etcd_python_dir: /opt/etcd/python
 __etcd_token_setting: "{{ etcd_discovery_token if __etcd_bootstrap == 'discovery' else etcd_bootstrap_token }}"
 __etcd_release: "{{ etcd_image if __etcd_in_container else etcd_release_path }}"
 __etcd_reached_at: "{{ ansible_host | default(inventory_hostname) }}"
-# What tasks without a plan read.
+# Converted variables for tasks that run without a plan.
 __etcd_user: "{{ etcd_auth_user | quorum.etcd.typed('text') }}"
 __etcd_status_file: "{{ etcd_status_file | quorum.etcd.typed('text') }}"
-# Variables of restic with their values, which may be secrets.
+# The restic environment variables that have a value. The values may be secrets.
 __etcd_restic: >-
   {{ etcd_backup_restic | quorum.etcd.typed('dict') | dict2items | rejectattr('value', 'in', ['', none]) | items2dict }}
 __etcd_restic_names: "{{ __etcd_restic | list }}"

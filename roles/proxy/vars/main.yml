@@ -20,7 +20,7 @@ __proxy_listen: "{{ __proxy_host }}:{{ proxy_port }}"
 __proxy_advertise: "{{ proxy_advertise_url or ('https' if proxy_server_cert else 'http') ~ '://' ~ __proxy_listen }}"
 __proxy_targets: "{{ __proxy_endpoints | map('regex_replace', '^https?://([^/]*)/*$', '\\1') | list }}"
 
-# Certificates of the host for both sides of a gRPC proxy: ca_path, client_cert and client_key. The role etcd sets them.
+# The host's certificates (ca_path, client_cert, client_key) for both sides of a gRPC proxy. The role etcd sets them.
 __proxy_certificates: {}
 __proxy_client_side: "{{ {} if proxy_server_cert or proxy_server_ca_path else __proxy_certificates }}"
 __proxy_member_side: "{{ {} if proxy_ca_path or proxy_client_cert else __proxy_certificates }}"
@@ -42,7 +42,7 @@ __proxy_loaded: "{{ __proxy_files[proxy_kind] | dict2items | selectattr('value')
 __proxy_where:
   endpoints: "{{ (__proxy_targets if proxy_kind == 'gateway' else __proxy_endpoints) | join(',') }}"
   listen-addr: "{{ __proxy_listen }}"
-# Those that are empty are omitted.
+# Flags with an empty value are omitted.
 __proxy_discovery:
   discovery-srv: "{{ proxy_discovery_srv }}"
   discovery-srv-name: "{{ proxy_discovery_srv_name }}"

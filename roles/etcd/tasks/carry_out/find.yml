@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# find/dns.yml or find/discovery.yml, which take the turn, too. Other clusters may have another turn at the same time.
+# Includes find/dns.yml or find/discovery.yml, which also take the turn. Hosts of other clusters may have another kind
+# of step in the same turn, and take it directly.
 - name: Start the members of a new cluster
   ansible.builtin.include_tasks: >-
     {{ role_path }}/tasks/{{ 'find/' ~ __etcd_bootstrap if __etcd_finds else 'carry_out/turn_together' }}.yml

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# release.yml, package.yml, existing.yml or image.yml, for each step of an upgrade: before the first restart, all hosts
-# have all that they are going to run.
+# Includes release.yml, package.yml, existing.yml or image.yml for each version of an upgrade, so that every host has
+# all the releases it needs before the first restart.
 - name: Install the release
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/{{ __etcd_installs[__etcd_plan.spec.deployment] }}.yml"
   loop: "{{ __etcd_plan.releases }}"

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# The plan of a cold start has no steps that need a quorum, or that depend on what only a quorum shows. This comes last,
-# since it replaces __etcd_plan.
+# The plan of a cold start omits the steps that need a quorum, or that depend on what can only be observed with a
+# quorum. This file runs last, because it replaces __etcd_plan.
 - name: Plan what is left
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/converge.yml"
   vars:

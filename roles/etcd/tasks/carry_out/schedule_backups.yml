@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# If the new password was not set, the timers keep the former one.
+# If setting the new password has failed, this task is skipped, so that the timers keep the previous password.
 - name: Schedule backups
   quorum.etcd.backup_schedule:
     service: "{{ __etcd_plan.schedule.service }}"

@@ -5,7 +5,8 @@
 - name: Take turn {{ __etcd_next.turn + 1 }}
   quorum.etcd.turn:
   register: __etcd_result
-  # A rehearsal has not opened the ports at which those that take over are asked. The plan has asked them already.
+  # Skips a switchover in check mode: the run has not opened the ports at which the module queries the standby members,
+  # and the plan has already checked those members.
   when:
     - __etcd_step | length > 0
     - not ansible_check_mode or __etcd_step.action != 'switchover'

@@ -9,7 +9,7 @@
   failed_when: __etcd_result is failed and __etcd_result.needs is not defined
   when: __etcd_step | length > 0
 
-# wait.yml waits for members that started together, former.yml installs what a moment needs.
+# wait.yml waits for members that started together. former.yml installs the release that a point-in-time recovery needs.
 - name: Complete the turn
   ansible.builtin.include_tasks: >-
     {{ role_path }}/tasks/{{ 'wait' if __etcd_result.needs is not defined else 'former' }}.yml

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Before anything is installed. In check mode, ports that this run would open are still closed.
+# Runs before anything is installed. In check mode, the ports that this run would open are still closed.
 - name: Verify that the members reach each other, and test the disk
   quorum.etcd.peer_ports:
     host: "{{ inventory_hostname }}"

@@ -13,7 +13,7 @@
       client_cert: "{{ __etcd_plan.spec.discovery_client_cert | default(omit, true) }}"
       client_key: "{{ __etcd_plan.spec.discovery_client_key | default(omit, true) }}"
   block:
-    # In check mode, the registry may not exist yet.
+    # In check mode, the discovery service may not exist yet.
     - name: Create the discovery token
       quorum.etcd.discovery_token:
         token: "{{ __etcd_public_token if __etcd_plan.desired.discovery == 'public' else __etcd_step.token }}"
@@ -28,7 +28,7 @@
     - name: Take the turn
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/carry_out/turn_together.yml"
   always:
-    # Also after a failure: a token can be used only once.
+    # Runs even after a failure, because a token can only be used once.
     - name: Remove the discovery token
       quorum.etcd.discovery_token:
         state: absent

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A host that has lost everything has neither etcd nor restic. After a downgrade, it may lack the release of that time.
+# A reinstalled host has neither etcd nor restic. After a downgrade, a host may lack the release that wrote the WAL.
 - name: Observe the host
   ansible.builtin.import_tasks: "{{ role_path }}/tasks/observe.yml"
 

@@ -2,8 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Parameters: __etcd_apt_packages; __etcd_policy_rc_d, 101 to keep their services from starting; __etcd_throttle, 1 to
-# run on one host at a time.
+# Parameters:
+# - __etcd_apt_packages: the packages to install.
+# - __etcd_policy_rc_d: 101 keeps the packages' services from starting.
+# - __etcd_throttle: 1 runs the installation on one host at a time.
 - name: Install missing packages
   ansible.builtin.apt:
     name: "{{ __etcd_apt_packages }}"
@@ -14,7 +16,7 @@
   register: __etcd_apt
   failed_when: false
 
-# The package cache may be outdated or empty. Not a rescue block, since other hosts would not wait for it.
+# Retries in case the package cache is outdated or empty. Other hosts would not wait for a rescue block.
 - name: Update the package cache and install
   ansible.builtin.apt:
     name: "{{ __etcd_apt_packages }}"

@@ -17,8 +17,8 @@
     - __etcd_pulled is failed
     - __etcd_pulled.missing is not defined or not __etcd_plan.spec.engine_install
 
-# Not beside another Docker: apt would remove that, and with it all containers of the host. Podman may only lack some of
-# the packages.
+# Docker is only installed if it is missing: apt would remove another Docker package, and all containers of the host
+# with it. Podman's packages are always checked, because only some of them may be installed.
 - name: Install the container engine
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/packages.yml"
   vars:

@@ -8,8 +8,8 @@
   register: __etcd_packaged
   when: not __etcd_takes_its_name
 
-# The package would start its own cluster, and later restart it outside of any turn. An existing unit belongs to
-# another instance or an earlier installation, and keeps running.
+# The package would start its own cluster, and later restart it without a quorum check. An existing unit is not masked,
+# because it belongs to another instance or an earlier installation that must keep running.
 - name: Mask the package's service
   ansible.builtin.systemd_service:
     name: etcd.service
@@ -23,8 +23,8 @@
   vars:
     __etcd_apt_packages: "{{ __etcd_family_packages.etcd }}"
     __etcd_policy_rc_d: 101
-    # The policy is a file on the machine, which the module restores afterwards: two instances on it must not do this
-    # at the same time.
+    # The apt module writes the policy to a file on the machine and restores that file afterwards, so two instances on
+    # the same machine must not install at the same time.
     __etcd_machines: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__etcd_observed.server', 'defined')
       | map(attribute='__etcd_observed.server.system.hostname') }}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Not all distributions have the package, and sudo may hide /usr/local/bin.
+# Not all distributions have a restic package, and sudo's PATH may omit /usr/local/bin.
 - name: Look for restic
   ansible.builtin.find:
     paths: [/usr/local/bin, /usr/bin]

@@ -39,7 +39,7 @@
         - etcd_reboot_tasks | default('', true) | length > 0
         - __etcd_reboots_it
 
-    # They may have started it, or taken longer than it is kept from starting.
+    # The user's tasks may have started the member, or may have outlasted the drain that keeps it from starting.
     - name: Verify that the member is still stopped
       quorum.etcd.server:
         state: away
@@ -60,7 +60,7 @@
         member_id: "{{ __etcd_left.member_id | default(omit, true) }}"
       register: __etcd_back
   rescue:
-    # With a log, it was started, and waited for until the limit.
+    # If the result has a log, the member was already started and did not become healthy within the timeout.
     - name: End the run for this cluster, as the member is not back
       ansible.builtin.fail:
         msg: "{{ inventory_hostname }} was {{ __etcd_rebooted }}. {{ ansible_failed_result.msg }}"

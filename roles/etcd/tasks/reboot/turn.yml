@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# All hosts run this for every turn, see ../turn.yml.
+# All hosts include this file for every turn. A host without a step in the turn skips the reboot.
 - name: Find the machines of this turn
   quorum.etcd.reboots:
     plan: __etcd_reboots

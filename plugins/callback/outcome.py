@@ -10,13 +10,14 @@ type: notification
 short_description: Write the outcome of a run to a file, for scripts
 version_added: 1.1.0
 description:
-  - Writes a JSON file when the run ends. C(outcome) is V(unchanged), V(changed), V(pending) (with C(--check), there is
-    something to do), V(refused) (a plan was not safe) or V(failed).
+  - Writes a JSON file when the run ends. C(outcome) is V(unchanged), V(changed), V(pending) (a run with C(--check)
+    found changes to make), V(refused) (a preflight check failed) or V(failed).
   - C(time) is when the run ended, in seconds since the epoch. C(changed), C(failed) and C(unreachable) are lists of
-    hosts. C(refusals) are those of all clusters, and C(errors) are the messages of the failed hosts.
-  - C(mixed) are the names of clusters whose hosts C(quorum.etcd.status) has found in several clusters, each with a list
-    of these. They have an C(id), which is empty if it is not known, and C(hosts).
-  - The file of an earlier run is removed when a run begins. If there is none afterwards, the run was killed.
+    hosts. C(refusals) lists the refusals of all clusters, and C(errors) has the message of each host that failed for another reason.
+  - C(mixed) has an entry for each cluster name whose hosts belong to several etcd clusters, as found by
+    C(quorum.etcd.status). The entry lists those clusters, each with its C(hosts) and its C(id), which is empty if it is
+    unknown.
+  - The file of an earlier run is removed when a run begins. If the file does not exist afterwards, the run was killed.
 requirements:
   - enable in configuration
 options:

@@ -11,10 +11,10 @@ version_added: 0.1.0
 description:
   - Returns a value for C(dnsmasq_etcd_domains) of the role P(quorum.etcd.dnsmasq#role), with one entry for each domain
     and service name. It includes hosts with C(etcd_bootstrap) set to V(dns).
-  - Records are for https or http as the members serve it, if the role P(quorum.etcd.etcd#role) has observed them in
-    this run. Otherwise they are those for TLS, unless C(etcd_tls) is V(false), or C(etcd_settings) has certificates or
-    URLs that differ.
-  - It reads C(etcd_dns_domain), C(etcd_dns_service_name), C(etcd_dns_addresses), C(etcd_address), C(etcd_name),
+  - If the role P(quorum.etcd.etcd#role) has observed the members in this run, the records match the scheme (http or
+    https) that the members serve. Otherwise, the records are for TLS, unless C(etcd_tls) is V(false), or the
+    certificates or URLs in C(etcd_settings) imply another scheme.
+  - The filter reads C(etcd_dns_domain), C(etcd_dns_service_name), C(etcd_dns_addresses), C(etcd_address), C(etcd_name),
     C(etcd_peer_port), C(etcd_client_port), C(etcd_tls), C(etcd_settings) and C(ansible_host).
     Defaults are those of the role P(quorum.etcd.etcd#role).
 positional: hostvars

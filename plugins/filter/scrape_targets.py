@@ -6,18 +6,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: scrape_targets
-short_description: List the members of an inventory for Prometheus
+short_description: List the members of an inventory as Prometheus scrape targets
 version_added: 0.1.0
 description:
-  - Returns the static configuration of a scrape job, with a target for each member. It also fits
+  - Returns the static configuration of a scrape job, with a target for each member. The result can also be used in
     C(prometheus_targets) of the role C(prometheus.prometheus.prometheus).
   - Targets have the labels C(cluster) and C(instance), which the alert rules and the dashboard of this collection need.
-  - Members with TLS are scraped with a client certificate, which M(quorum.etcd.client_certificate) creates, unless
-    C(etcd_settings) has C(listen-metrics-urls).
-  - It reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address), C(ansible_host),
+  - Prometheus needs a client certificate to scrape members with TLS, unless C(etcd_settings) sets
+    C(listen-metrics-urls). M(quorum.etcd.client_certificate) creates such a certificate.
+  - The filter reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address), C(ansible_host),
     C(etcd_client_port), C(etcd_tls) and C(etcd_settings).
-  - Where C(etcd_tls) is unset, members count as having TLS, as those of new clusters do. Set it to V(false) for a
-    cluster that was created without TLS.
+  - If C(etcd_tls) is not set, the filter assumes TLS, which is the default for new clusters. Set C(etcd_tls) to
+    V(false) for a cluster that was created without TLS.
 positional: hostvars
 options:
   _input:

@@ -6,19 +6,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: typed
-short_description: Convert a variable to a list, a dictionary or text
+short_description: Convert a variable to a list, a dictionary or a string
 version_added: 0.1.0
 description:
-  - Variables from an INI inventory, from C(-e NAME=VALUE) and from a vault are text. The roles of this collection use
-    this filter for their lists and dictionaries.
+  - Variables from an INI inventory, from C(-e NAME=VALUE) and from a vault are strings. The roles of this collection
+    use this filter to convert such strings to lists and dictionaries.
   - An empty variable becomes an empty list or dictionary, and so does V(false).
-  - For V(text), V(false), V(no), V(off), V(none) and V(0) are the same as nothing, as booleans and as text. These turn
-    a variable off.
+  - With O(type=text), the values V(false), V(no), V(off), V(none) and V(0) become an empty string, whether they are
+    booleans or strings. You can use these values to turn a variable off.
 positional: type
 options:
   _input:
     description:
-      - The variable's value. Text is parsed as YAML. A list may also be comma-separated.
+      - The variable's value. For a list or dictionary, a string is parsed as YAML. A list may also be comma-separated.
     type: raw
     required: true
   type:
@@ -34,7 +34,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Print each item of a list or of text such as 192.0.2.1,192.0.2.2
+- name: Print each item of a list or of a string such as 192.0.2.1,192.0.2.2
   ansible.builtin.debug:
     msg: "{{ item }}"
   loop: "{{ nameservers | quorum.etcd.typed('list') }}"
@@ -42,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: The list, dictionary or text.
+  description: The list, dictionary or string.
   type: raw
   sample: [192.0.2.1, 192.0.2.2]
 """
@@ -61,7 +61,7 @@ def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its opt
     from ..plugin_utils._desired.parse import TYPES
 
     if type not in TYPES:
-        raise FilterFailed(f"{type!r} is not a type that a value can get. Use {' or '.join(TYPES)}.")
+        raise FilterFailed(f"{type!r} is not a supported type. Use {' or '.join(TYPES)}.")
     try:
         return TYPES[type](value)
     except ValueError as error:

@@ -9,10 +9,10 @@ name: members
 short_description: List the members of a running cluster
 version_added: 0.1.0
 description:
-  - Makes an inventory from the member list of an etcd cluster, whatever has created it.
-  - The file must end in C(etcd_members.yml). Paths in it are relative to the file.
-  - Hosts are named after members, and those that share a name, such as V(default), after their IDs.
-  - The groups C(etcd_leader), C(etcd_followers) and C(etcd_learners) tell their roles.
+  - Builds an inventory from the member list of an etcd cluster, regardless of how the cluster was set up.
+  - The name of the configuration file must end in C(etcd_members.yml). Relative paths are relative to that file.
+  - Hosts are named after the members. Members that share a name, such as V(default), are named after their IDs.
+  - Each host is also in the group for its role, C(etcd_leader), C(etcd_followers) or C(etcd_learners).
 extends_documentation_fragment:
   - inventory_cache
 options:
@@ -33,7 +33,7 @@ options:
     type: str
     default: etcd
   ca_path:
-    description: A file with the certificate authorities to trust.
+    description: A file with the CA certificates to trust.
     type: path
     env:
       - name: ETCDCTL_CACERT
@@ -43,7 +43,7 @@ options:
     env:
       - name: ETCDCTL_CERT
   client_key:
-    description: The key of O(client_cert).
+    description: The private key for O(client_cert).
     type: path
     env:
       - name: ETCDCTL_KEY

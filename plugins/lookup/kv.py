@@ -9,7 +9,8 @@ name: kv
 short_description: Read keys from etcd
 version_added: 0.1.0
 description:
-  - Returns the values of keys. It connects from the controller to etcd's HTTP gateway and needs no library.
+  - Returns the values of keys. The lookup connects from the controller to etcd's HTTP gateway, and needs no client
+    library.
 options:
   _terms:
     description: The keys.
@@ -18,21 +19,20 @@ options:
     required: true
   prefix:
     description:
-      - Whether to read all keys that begin with the given ones. The result is then a dictionary of keys and values for
-        each of them.
-      - It fails if there are more than 100,000 keys, or if their values have more than 256 MiB.
+      - Whether to treat each term as a key prefix. The result is then a dictionary of keys and values for each prefix.
+      - The lookup fails if there are more than 100,000 keys, or if their values exceed 256 MiB in total.
     type: bool
     default: false
   format:
-    description: How to return values. Use V(base64) for those that are not text.
+    description: How to return values. Use V(base64) for binary values.
     type: str
     choices: [text, json, base64]
     default: text
   default:
-    description: What to return for a key that does not exist. Without it, the lookup fails.
+    description: The value to return for a key that does not exist. Without this option, a missing key is an error.
     type: raw
   endpoints:
-    description: Client URLs of members. If one does not answer, the next is used.
+    description: Client URLs of members. If a member does not respond, the next URL is used.
     type: list
     elements: str
     default: ["http://127.0.0.1:2379"]
@@ -41,7 +41,7 @@ options:
     vars:
       - name: quorum_etcd_endpoints
   ca_path:
-    description: A file with the certificate authorities to trust.
+    description: A file with the CA certificates to trust.
     type: path
     env:
       - name: ETCDCTL_CACERT
@@ -55,7 +55,7 @@ options:
     vars:
       - name: quorum_etcd_client_cert
   client_key:
-    description: The key of O(client_cert).
+    description: The private key for O(client_cert).
     type: path
     env:
       - name: ETCDCTL_KEY
@@ -99,7 +99,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The value of each key, or with O(prefix) a dictionary for each.
+  description: The value of each key, or with O(prefix) a dictionary for each prefix.
   type: list
   elements: raw
   sample: [blue]

@@ -9,9 +9,10 @@ name: required_group
 short_description: Fail unless the inventory has hosts in a group
 version_added: 0.1.0
 description:
-  - For the C(hosts) of a play. Without hosts, Ansible would skip the play and succeed, for example after a mistake in
-    the name of the inventory.
-  - Nothing fails with C(--syntax-check), C(--list-hosts), C(--list-tasks) or C(--list-tags), which need no inventory.
+  - Returns the name of a group, and fails if the group has no hosts. Use it in the C(hosts) keyword of a play. Ansible
+    would otherwise skip the play and report success, for example after a typo in the inventory's path.
+  - The lookup does not fail with C(--syntax-check), C(--list-hosts), C(--list-tasks) or C(--list-tags), which need no
+    inventory.
 options:
   _terms:
     description: The name of the group.
@@ -19,7 +20,7 @@ options:
     elements: str
     required: true
   instead:
-    description: Names of other groups. The required one may be missing if every host is in one of these.
+    description: Names of alternative groups. The required group may be missing if every host is in one of these groups.
     type: list
     elements: str
     default: []
@@ -28,7 +29,7 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Manage what runs beside the members
+- name: Run a play on the members' hosts
   hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
 """
 

@@ -23,15 +23,15 @@ ROLES = ("etcd", "proxy", "dnsmasq")
 INTRODUCTION = """\
 # Variables
 
-All variables of the roles, in short. `ansible-doc -t role quorum.etcd.etcd` has the full descriptions.
+This page summarizes all role variables. `ansible-doc -t role quorum.etcd.etcd` has the full descriptions.
 
-The playbooks work on the inventory group `etcd`, or on the one that `-e etcd_inventory_group=GROUP` names.
+The playbooks work on the inventory group `etcd`, or on another group if you pass `-e etcd_inventory_group=GROUP`.
 
-This page is made by `tests/tools/variables_page.py`.
+`tests/tools/variables_page.py` generates this page from the roles' argument specifications.
 """
 
-# In the order of the page: a heading, and how the names of its variables begin after that of the role. A variable is in
-# the first group that fits. What fits nowhere is in the first one.
+# The sections of the page, in order: each heading has a pattern for the start of a variable's name after the role
+# prefix. A variable belongs to the first section that matches, or to the first section if none matches.
 GROUPS = {
     "etcd": {
         "The cluster": "",
@@ -41,12 +41,12 @@ GROUPS = {
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
         "TLS": "tls",
-        "Users": "auth|users",
+        "Authentication and users": "auth|users",
         "Backups": "backup_",
-        "Programs": "container_|deployment|image|install|procfile_|python_|release_",
-        "Places on the hosts": "config_dir|data_dir|former_|group|service|user",
-        "Limits of time": "gate_|shutdown_|start_",
-        "How the members of a new cluster find each other": "bootstrap|discovery_|dns_|proxy_",
+        "Installation and containers": "container_|deployment|image|install|procfile_|python_|release_",
+        "Services, system users and directories": "config_dir|data_dir|former_|group|service|user",
+        "Timeouts": "gate_|shutdown_|start_",
+        "Bootstrap and discovery": "bootstrap|discovery_|dns_|proxy_",
     }
 }
 
@@ -55,7 +55,7 @@ _MARKUP = re.compile(r"\b[CMOPV]\(([^)#]*)(?:#\w+)?\)")
 
 
 def _meaning(option: dict[str, t.Any]) -> str:
-    """The first sentence, all that explain a value, and the one on a computed default."""
+    """Summarize a description: its first sentence, and the sentences that explain a value or a computed default."""
     written = option["description"]
     text = written if isinstance(written, str) else " ".join(written)
     first, *others = re.split(r"(?<=\.) (?=[A-Z])", text)
@@ -74,7 +74,7 @@ def _row(name: str, option: dict[str, t.Any]) -> str:
 
 
 def _grouped(role: str, names: t.Iterable[str]) -> dict[str, list[str]]:
-    """The names under their headings; those of a role without groups have none."""
+    """Group variable names by section heading. A role without sections has a single empty heading."""
     groups = GROUPS.get(role, {"": ""})
     found: dict[str, list[str]] = {heading: [] for heading in groups}
     for name in names:
@@ -85,7 +85,7 @@ def _grouped(role: str, names: t.Iterable[str]) -> dict[str, list[str]]:
 
 
 def page() -> str:
-    """The text of the page."""
+    """Return the Markdown of the page."""
     parts = [INTRODUCTION]
     for role in ROLES:
         specs = yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]

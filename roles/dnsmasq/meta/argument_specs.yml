@@ -7,14 +7,15 @@ argument_specs:
     short_description: Serve the DNS records of etcd clusters
     description:
       - Installs dnsmasq, which serves the SRV and address records of any number of etcd clusters and forwards all other
-        queries. It can run on any number of hosts, and be run again at any time.
-      - If another dnsmasq already serves DNS on the host, the records are added to it as a separate file, and
-        O(dnsmasq_config), O(dnsmasq_upstream), O(dnsmasq_listen_addresses) and O(dnsmasq_ttl) do not apply.
+        queries. The role is idempotent, and can run on any number of hosts.
+      - If another dnsmasq already serves DNS on the host, the records are added to its configuration as a separate
+        file. O(dnsmasq_config), O(dnsmasq_upstream), O(dnsmasq_listen_addresses) and O(dnsmasq_ttl) then do not apply.
     author:
       - the quorum.etcd authors
     options: &options
       dnsmasq_state:
         description:
+          - Whether the host serves the records.
           - V(absent) stops the service, removes the role's files and restores the previous resolv.conf. Packages stay
             installed.
         type: str
@@ -22,8 +23,8 @@ argument_specs:
         default: present
       dnsmasq_service:
         description:
-          - The name of the role's own service, if no other dnsmasq serves DNS on the host. It does not use the
-            package's unit of that name.
+          - The name of the systemd unit that the role creates if no other dnsmasq serves DNS on the host. The role does
+            not use the package's unit of the same name.
         type: str
         default: dnsmasq
       dnsmasq_config:
@@ -46,12 +47,12 @@ argument_specs:
             type: str
             default: ""
           tls:
-            description: Whether members use TLS between each other. The service is then C(_etcd-server-ssl).
+            description: Whether members use TLS with each other. The SRV service is then C(_etcd-server-ssl).
             type: bool
             default: false
           client_tls:
             description:
-              - Whether clients use TLS. The service is then C(_etcd-client-ssl). By default the same as C(tls).
+              - Whether clients use TLS. The SRV service is then C(_etcd-client-ssl). By default, the value of C(tls).
             type: bool
           servers:
             description: The members.
@@ -60,7 +61,7 @@ argument_specs:
             required: true
             options:
               name:
-                description: The name of the host. Without a dot it is relative to the domain.
+                description: The host name. A name without a dot is relative to the domain.
                 type: str
                 required: true
               addresses:
@@ -69,7 +70,7 @@ argument_specs:
                 elements: str
                 default: []
               peer_port:
-                description: The port for other members.
+                description: The port for traffic between members.
                 type: int
                 default: 2380
               client_port:
@@ -78,25 +79,25 @@ argument_specs:
                 default: 2379
       dnsmasq_addresses:
         description:
-          - Where to store the servers' addresses. V(host-records) stores them in the configuration.
-          - V(hosts-file) stores them in O(dnsmasq_hosts_file), where the host itself finds them, too. All other entries
-            of that file are then served as well. It is read when the service starts.
+          - Where to store the members' address records. V(host-records) stores them in the dnsmasq configuration.
+          - V(hosts-file) stores them in O(dnsmasq_hosts_file), which the host itself also uses. The other entries of
+            that file are then served as well. The file is read when the service starts.
         type: str
         choices: [host-records, hosts-file]
         default: host-records
       dnsmasq_hosts_file:
-        description: The hosts file.
+        description: The hosts file for O(dnsmasq_addresses=hosts-file).
         type: path
         default: /etc/hosts
       dnsmasq_records:
-        description: Further lines of the configuration, such as V(txt-record=example.com,hello).
+        description: Additional lines for the dnsmasq configuration, such as V(txt-record=example.com,hello).
         type: list
         elements: str
         default: []
       dnsmasq_upstream:
         description:
-          - IP addresses of the nameservers for all other names.
-          - If it is empty, the host's present nameservers are used.
+          - The IP addresses of the upstream nameservers, which resolve all other names.
+          - If the list is empty, the host's current nameservers are used.
         type: list
         elements: str
         default: []
@@ -108,7 +109,7 @@ argument_specs:
         elements: str
         default: []
       dnsmasq_port:
-        description: The port. The host's own resolver only supports port 53.
+        description: The port that dnsmasq listens on. The host's own resolver only supports port 53.
         type: int
         default: 53
       dnsmasq_ttl:
@@ -130,19 +131,19 @@ argument_specs:
       dnsmasq_fallback:
         description:
           - Whether to keep the host's previous nameservers as a fallback.
-          - By default they are only kept behind the host's own dnsmasq. Queries to other hosts may get lost, and a
-            fallback server that does not know a member then reports that it does not exist.
+          - By default, they are only kept if the host uses its own dnsmasq. A query to another host may get lost, and a
+            fallback nameserver that does not know a member would then report that the name does not exist.
         type: bool
       dnsmasq_prove:
-        description: Names that must resolve through O(dnsmasq_nameservers), in addition to those of all servers.
+        description: Names that must resolve through O(dnsmasq_nameservers), in addition to the names of all members.
         type: list
         elements: str
         default: []
   resolver:
     short_description: Set a host's nameservers
     description:
-      - For hosts without a dnsmasq of their own. It uses O(dnsmasq_nameservers), O(dnsmasq_fallback), O(dnsmasq_prove)
-        and O(dnsmasq_etcd_domains). O(dnsmasq_state=absent) restores the previous resolv.conf.
+      - Configures the resolver of a host that does not run dnsmasq. Uses O(dnsmasq_nameservers), O(dnsmasq_fallback),
+        O(dnsmasq_prove) and O(dnsmasq_etcd_domains). O(dnsmasq_state=absent) restores the previous resolv.conf.
     author:
       - the quorum.etcd authors
     options: *options

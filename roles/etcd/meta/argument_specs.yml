@@ -6,114 +6,118 @@ argument_specs:
   main:
     short_description: Manage etcd clusters
     description:
-      - Observes every host once, plans for each cluster as a whole, and changes members one at a time. It can be run
-        again at any time.
+      - Observes every host once, makes a plan for each cluster, and changes members one at a time. The role is
+        idempotent, and an interrupted run can be repeated.
     author:
       - the quorum.etcd authors
     options: &options
       etcd_hosts:
         description:
           - All inventory hosts that may be members, of any number of clusters. Hosts with the same O(etcd_cluster_name)
-            form one cluster. Set the whole group, not the hosts of the play, so that a limit never shrinks a cluster.
-          - By default the hosts of the play.
+            form one cluster. Set it to the whole group, not to the hosts of the play, so that C(--limit) never shrinks
+            a cluster.
+          - By default, the hosts of the play.
         type: list
         elements: str
       etcd_cluster_name:
-        description: Hosts with the same name form one cluster.
+        description: The name of the host's cluster. Hosts with the same name form one cluster.
         type: str
         default: etcd
       etcd_datacenter:
         description:
-          - The data center of the host. If the hosts of a cluster are in two, the members in one of them serve, and
-            those in the other one stand by as learners until C(quorum.etcd.switchover) changes sides.
-          - At first, the data center of the first host serves. Needs etcd 3.6 or newer.
+          - The data center of the host, for a cluster with a standby data center. The members in the primary data
+            center are voters. The standby members are learners until C(quorum.etcd.switchover) swaps the roles.
+          - In a new cluster, the data center of the first host is the primary. Requires etcd 3.6 or newer.
         type: str
         default: ""
       etcd_switchover_to:
-        description: The data center that C(quorum.etcd.switchover) lets serve instead of the present one.
+        description: The standby data center that C(quorum.etcd.switchover) makes the primary.
         type: str
         default: ""
       etcd_failover_to:
-        description: The data center that C(quorum.etcd.failover) lets serve, since the other one is lost.
+        description: The standby data center that C(quorum.etcd.failover) makes the primary after the primary is lost.
         type: str
         default: ""
       etcd_bootstrap:
         description:
-          - How members find each other at the first start.
-          - V(static) uses the hosts of the inventory. V(discovery) uses a registry in another etcd, or a public
-            service. V(dns) uses SRV records.
+          - How the members of a new cluster find each other.
+          - V(static) uses the hosts of the inventory. V(discovery) uses a discovery service, either another etcd
+            cluster or a public service. V(dns) uses SRV records.
         type: str
         choices: [static, discovery, dns]
         default: static
       etcd_bootstrap_token:
         description:
           - The C(initial-cluster-token) of a new cluster.
-          - If it is empty, each bootstrap uses a random token. A fixed token yields the same member IDs if a cluster is
-            created again at the same addresses; an old disk that comes back could then corrupt it.
+          - If it is empty, each bootstrap uses a random token. With a fixed token, a cluster that is created again at
+            the same addresses has the same member IDs. A member that starts from an old disk could then corrupt the new
+            cluster.
         type: str
         default: ""
       etcd_discovery_protocol:
         description:
-          - V(v3) needs members of 3.6 or newer. V(v2) needs members of 3.4 to 3.6 and a registry of 3.4 or 3.5 with
-            C(enable-v2). V(public) uses a public service with the v2 protocol.
+          - The protocol of the discovery service.
+          - V(v3) requires etcd 3.6 or newer on the members. V(v2) requires 3.4 to 3.6 on the members, and a discovery
+            service that runs 3.4 or 3.5 with C(enable-v2). V(public) uses a public service with the v2 protocol.
           - If it is empty, V(v3) is used if O(etcd_version) supports it, otherwise V(v2).
         type: str
         choices: ["", v3, v2, public]
         default: ""
       etcd_discovery_hosts:
         description:
-          - Inventory hosts that run the registry. This role must have run on them earlier in the same run.
-          - The playbook uses the group C(etcd_discovery).
+          - The inventory hosts that run the discovery service. This role must have run on these hosts earlier in the
+            same run.
+          - The playbooks use the group C(etcd_discovery).
         type: list
         elements: str
         default: []
       etcd_discovery_endpoints:
         description:
-          - The client URLs of the registry, or the URL of the public service.
-          - By default those of O(etcd_discovery_hosts).
+          - The client URLs of the discovery service, or the URL of the public service.
+          - By default, the client URLs of O(etcd_discovery_hosts).
         type: list
         elements: str
       etcd_discovery_token:
         description:
-          - The discovery token. It may have letters, digits, dots, dashes and underscores.
+          - The discovery token, which may contain letters, digits, dots, dashes and underscores.
           - If it is empty, each bootstrap uses a new token. A token can only be used once.
         type: str
         default: ""
       etcd_discovery_size:
         description:
-          - How many hosts of the inventory become members, beginning with the first. The others run a proxy (role
-            P(quorum.etcd.proxy#role)). Existing members stay members. With a larger number, the next hosts join.
+          - How many hosts become members, in inventory order. The remaining hosts run a proxy (role
+            P(quorum.etcd.proxy#role)). Existing members stay members. If you increase the number, the next hosts join.
           - V(0) makes all hosts members.
         type: int
         default: 0
       etcd_discovery_user:
-        description: The user for the registry, if it requires authentication (V(v3)).
+        description: The user for a V(v3) discovery service that requires authentication.
         type: str
         default: ""
       etcd_discovery_password:
         description:
           - The password of O(etcd_discovery_user).
-          - It appears in no task result, but etcd writes it to its log at the first start.
+          - The password appears in no task result, but etcd logs it at the first start.
         type: str
         default: ""
       etcd_discovery_ca_path:
-        description: The file on each host with the certificate authorities for the registry's certificate.
+        description: The path on each host of the CA certificates that verify the discovery service.
         type: str
         default: ""
       etcd_discovery_client_cert:
-        description: The file on each host with the client certificate for the registry.
+        description: The path on each host of the client certificate for the discovery service.
         type: str
         default: ""
       etcd_discovery_client_key:
-        description: The file on each host with the key of O(etcd_discovery_client_cert).
+        description: The path on each host of the private key for O(etcd_discovery_client_cert).
         type: str
         default: ""
       etcd_proxy_kind:
         description:
-          - The proxy for hosts beyond O(etcd_discovery_size).
-          - V(gateway) forwards connections, for gRPC and REST. V(grpc-proxy) only supports gRPC, combines the watches
-            and leases of many clients, and presents itself as the only member.
-          - For its other settings use the variables of the role P(quorum.etcd.proxy#role).
+          - The kind of proxy on the hosts that O(etcd_discovery_size) leaves out of the cluster.
+          - V(gateway) forwards TCP connections, and supports gRPC and REST. V(grpc-proxy) only supports gRPC, coalesces
+            the watches and leases of many clients, and presents itself as the only member.
+          - For other proxy settings, use the variables of the role P(quorum.etcd.proxy#role).
         type: str
         choices: [gateway, grpc-proxy]
         default: gateway
@@ -122,77 +126,80 @@ argument_specs:
         type: str
         default: ""
       etcd_dns_service_name:
-        description: The suffix of C(_etcd-server) in the records' names, to have several clusters in one domain.
+        description: A suffix for C(_etcd-server) in the SRV record names, so that several clusters can share a domain.
         type: str
         default: ""
       etcd_dns_hosts:
         description:
-          - Inventory hosts that serve the records. The role P(quorum.etcd.dnsmasq#role) must have run on them before,
-            with the result of the filter P(quorum.etcd.dns_domains#filter).
-          - The playbook uses the group C(dns). Leave it empty if the DNS is managed elsewhere.
+          - The inventory hosts that serve the DNS records. The role P(quorum.etcd.dnsmasq#role) must have run on these
+            hosts first, with the result of the filter P(quorum.etcd.dns_domains#filter).
+          - The playbooks use the group C(dns). Leave the list empty if DNS is managed elsewhere.
         type: list
         elements: str
         default: []
       etcd_dns_addresses:
         description:
           - The IPv4 or IPv6 addresses that this host's name must resolve to on every member before the first start.
-          - If it is empty, C(ansible_host) is used if that is an address and O(etcd_dns_hosts) serve the records. In a
-            DNS that is managed elsewhere, addresses are not compared then.
+          - If the list is empty and O(etcd_dns_hosts) serve the records, C(ansible_host) is used if it is an IP
+            address. If the list is empty and DNS is managed elsewhere, the addresses are not checked.
         type: list
         elements: str
         default: []
       etcd_dns_timeout:
-        description: How long to wait for correct records before the first start, in seconds.
+        description: How long to wait for correct DNS records before the first start, in seconds.
         type: int
         default: 30
       etcd_version:
         description:
-          - The exact version, such as V(3.6.16). 3.4 to 3.7 are supported.
-          - If it is empty, running members keep their version, and a host that joins gets the oldest version in the
-            cluster. A new cluster gets the newest release that this collection knows, or the installed version for
+          - The exact etcd version, such as V(3.6.16). 3.4 to 3.7 are supported.
+          - If it is empty, running members keep their version, and a host that joins installs the oldest version in the
+            cluster. A new cluster uses the newest release that this collection knows, or the installed version with
             O(etcd_install=package) and O(etcd_install=existing).
-          - Members are upgraded over any number of minor versions in one run. A downgrade goes one minor version at a
-            time.
+          - One run can do a rolling upgrade across any number of minor versions. A downgrade is limited to one minor
+            version at a time.
         type: str
         default: ""
       etcd_upgrade_through:
         description:
-          - The releases for the steps of an upgrade over several minor versions, such as V([3.5.33, 3.6.14]), for a
-            mirror that does not have all releases.
-          - By default, and for minor versions that it lacks, the newest one that this collection knows.
+          - The intermediate releases of an upgrade across several minor versions, such as V([3.5.33, 3.6.14]). Use it
+            if your mirror does not have all releases.
+          - For a minor version that is not in the list, the newest release that this collection knows is used.
         type: list
         elements: str
         default: []
         version_added: 1.1.0
       etcd_auth:
         description:
-          - Whether the cluster has authentication enabled. A run enables or disables it after the turns.
-          - If it is not set, authentication stays as it is.
+          - Whether authentication (RBAC) is enabled in the cluster. A run enables or disables authentication after it
+            has changed the members.
+          - If the variable is not set, authentication stays as it is.
         type: bool
       etcd_auth_user:
         description:
-          - The etcd user for a cluster with authentication. It needs the role C(root).
-          - By default C(root), if O(etcd_auth_password) is set.
-          - It can be set before authentication is enabled.
+          - The etcd user that the collection logs in as if authentication is enabled. The user needs the role C(root).
+          - By default, C(root) if O(etcd_auth_password) is set.
+          - You can set the user before authentication is enabled.
         type: str
       etcd_auth_password:
         description:
-          - The password of O(etcd_auth_user). With O(etcd_auth=true), root gets it when authentication is enabled.
-          - Ansible masks it in all results, so it must not be part of a name, path or number on the hosts.
+          - The password of O(etcd_auth_user). When O(etcd_auth=true) enables authentication, it becomes the password of
+            C(root).
+          - Ansible masks the password in all results, so it must not be part of a name, path or number on the hosts.
         type: str
         default: ""
       etcd_auth_new_password:
         description:
-          - The password that O(etcd_auth_user) gets at the end of this run, with C(-e). Set O(etcd_auth_password) to it
-            afterwards.
+          - A new password for O(etcd_auth_user), which is set at the end of the run. Pass it with C(-e) to rotate the
+            password, and update O(etcd_auth_password) afterwards.
         type: str
         default: ""
       etcd_users:
         description:
-          - "Users by name, such as C({app: {password: SECRET, readwrite: [/app/*]}}). Others stay as they are."
-          - Each has C(password) or C(certificate=true), and the keys that it may C(read), C(write) or C(readwrite).
-            With C(state=absent) it is removed.
-          - A key may end in C(*), which stands for all keys that begin so.
+          - "The etcd users to manage, by name, such as C({app: {password: SECRET, readwrite: [/app/*]}}). Users that
+            are not listed are not changed."
+          - Each user has C(password) or C(certificate=true), and lists its permitted keys under C(read), C(write) or
+            C(readwrite). C(state=absent) removes the user.
+          - A key that ends in C(*) matches all keys with that prefix.
         type: dict
         default: {}
       etcd_name:
@@ -201,12 +208,13 @@ argument_specs:
         default: "{{ inventory_hostname }}"
       etcd_address:
         description:
-          - The IP address or name at which others reach the member. It may use facts, such as
-            C(ansible_facts.default_ipv4.address) or C(ansible_facts.eth1.ipv4.address); the playbooks then gather
-            them.
-          - If it is empty, a member keeps its address as long as the host has it. A new one gets C(ansible_host) if
-            that is an address of the host itself, or a name for one, and else the address of the default route.
-          - With O(etcd_bootstrap=dns) it is O(etcd_name) in O(etcd_dns_domain), in lower case.
+          - The IP address or host name at which clients and other members reach the member. The value may use facts,
+            such as C(ansible_facts.default_ipv4.address) or C(ansible_facts.eth1.ipv4.address); the playbooks then
+            gather facts.
+          - If it is empty, an existing member keeps its address as long as the host has that address. A new member uses
+            C(ansible_host) if that is, or resolves to, an address of the host itself. Otherwise, it uses the address of
+            the default route.
+          - With O(etcd_bootstrap=dns), the default is O(etcd_name) in the domain O(etcd_dns_domain), in lower case.
         type: str
         default: ""
       etcd_client_port:
@@ -214,15 +222,15 @@ argument_specs:
         type: int
         default: 2379
       etcd_peer_port:
-        description: The port for other members.
+        description: The port for traffic between members.
         type: int
         default: 2380
       etcd_firewall:
         description:
-          - Whether to open O(etcd_client_port) and O(etcd_peer_port), and on DNS hosts dnsmasq's port, in C(ufw) or
-            C(firewalld), if one of them is active. They are opened for all addresses, unless a rule for some
-            addresses exists already.
-          - Needs the collection C(community.general) for C(ufw), and C(ansible.posix) for C(firewalld).
+          - Whether to open O(etcd_client_port) and O(etcd_peer_port), and dnsmasq's port on DNS hosts, if C(ufw) or
+            C(firewalld) is active. A port is opened for all addresses, unless a rule already opens it for specific
+            addresses.
+          - Requires the collection C(community.general) for C(ufw), and C(ansible.posix) for C(firewalld).
         type: bool
         default: false
       etcd_verify_ports:
@@ -235,87 +243,91 @@ argument_specs:
         description:
           - The IP address to listen on, in addition to the loopback address for clients. Set it if O(etcd_address) is
             not an address of the host itself, for example behind NAT.
-          - If it is empty, O(etcd_address) is used if it is an IP address, otherwise V(0.0.0.0), or V(::) if the host
-            has IPv6 addresses in DNS.
+          - If it is empty, O(etcd_address) is used if that is an IP address. Otherwise, the member listens on
+            V(0.0.0.0), or on V(::) if the host has IPv6 addresses in DNS.
         type: str
         default: ""
       etcd_tls:
         description:
-          - Whether connections are encrypted, and both sides show a certificate. The collection creates certificates,
-            installs and renews them.
-          - V(optional) also lets clients connect without TLS, at the same port. Use it as an intermediate step to
-            change a running cluster.
-          - If it is empty, a running cluster keeps what it has. A new one gets TLS, unless its members only listen on
-            loopback addresses, or O(etcd_settings) has URLs or certificates of your own.
+          - Whether connections use mutual TLS (mTLS), in which both sides present a certificate. The collection
+            creates, installs and renews the certificates.
+          - V(optional) also accepts clients without TLS on the same port. Use it as an intermediate step when you
+            enable or disable TLS in a running cluster.
+          - If it is empty, a running cluster keeps its current mode. A new cluster uses TLS, unless its members only
+            listen on loopback addresses, or O(etcd_settings) contains your own URLs or certificates.
         type: raw
         default: ""
       etcd_tls_dir:
         description:
-          - The directory on the controller with the cluster's certificate authorities. Keep it, and keep it secret. Its
-            keys are encrypted if the run has a vault password.
-          - By default C(.etcd/pki/CLUSTER) beside the inventory, or C(pki/CLUSTER) if an earlier version has created
-            it. For hosts that belong to no inventory, such as those of C(add_host), it is beside the first inventory of
-            the run.
+          - The directory on the controller that holds the cluster's CAs. Do not lose it, and keep it secret. The
+            private keys are encrypted if the run has a vault password.
+          - By default, C(.etcd/pki/CLUSTER) next to the inventory, or C(pki/CLUSTER) if an earlier version of the
+            collection created that directory. Hosts that belong to no inventory, such as hosts from C(add_host), use
+            the directory next to the first inventory of the run.
         type: str
       etcd_tls_names:
-        description: Further names and addresses at which clients reach the members, such as that of a load balancer.
-          They may have a wildcard, as in C(*.example.com).
+        description:
+          - Additional host names and IP addresses (SANs) for the server certificates, such as the name of a load
+            balancer. Wildcards such as C(*.example.com) are allowed.
         type: list
         elements: str
         default: []
       etcd_tls_authorities:
         description:
-          - The files of O(etcd_tls_dir) as texts by name (C(ca.crt), C(ca.key), C(peer-ca.crt), C(peer-ca.key)), for
-            controllers that keep no files.
+          - The contents of the CA files in O(etcd_tls_dir) by file name (C(ca.crt), C(ca.key), C(peer-ca.crt),
+            C(peer-ca.key)), for controllers that keep no files between runs.
         type: dict
         default: {}
       etcd_tls_new_authority:
         description:
-          - Replace the certificate authorities. Set it for one run, with C(-e). Applications can use the previous one
-            until you remove C(previous-ca.crt) from O(etcd_tls_dir).
+          - Whether to rotate the CAs. Set it for one run, with C(-e). Applications can use certificates from the
+            previous CA until you remove C(previous-ca.crt) from O(etcd_tls_dir).
         type: bool
         default: false
       etcd_connect_ca_path:
         description:
-          - The file on each host with the CA of the server certificates, by default C(trusted-ca-file).
-          - Only for certificates of your own. Runs, backups and C(etcdctl) verify the members with it.
+          - The path on each host of the CA certificate that verifies the servers, by default the setting
+            C(trusted-ca-file).
+          - Only applies if you provide your own certificates. Playbook runs, backups and C(etcdctl) use this file.
         type: str
         default: ""
         version_added: 1.1.0
       etcd_connect_client_cert:
         description:
-          - The file on each host with the client certificate of runs, backups and C(etcdctl), by default
-            C(client-cert-file) or C(cert-file).
-          - Only for certificates of your own.
+          - The path on each host of the client certificate for playbook runs, backups and C(etcdctl), by default the
+            setting C(client-cert-file) or C(cert-file).
+          - Only applies if you provide your own certificates.
         type: str
         default: ""
         version_added: 1.1.0
       etcd_connect_client_key:
-        description: The file on each host with the key of O(etcd_connect_client_cert).
+        description: The path on each host of the private key for O(etcd_connect_client_cert).
         type: str
         default: ""
         version_added: 1.1.0
       etcd_settings:
         description:
-          - Any of etcd's settings, by the name of its flag. V(null) removes a setting, for example one from a
+          - Any etcd settings, keyed by the name of the command-line flag. V(null) removes a setting, for example from a
             dictionary that was merged with C(combine). Settings that every member needs cannot be removed.
-          - They are validated for the member's version before any host is changed. Other hosts must be able to use
-            C(advertise-client-urls), as they must O(etcd_address).
+          - The settings are validated for the member's version before any host is changed. C(advertise-client-urls)
+            must be reachable from other hosts, like O(etcd_address).
         type: dict
         default: {}
       etcd_deployment:
         description:
+          - How the members run.
           - V(systemd) runs each member as a systemd unit.
-          - V(docker) and V(podman) run each member in a container that a unit manages. See O(etcd_image).
-          - V(procfile) runs members from a Procfile, without root. Each has its own runner process.
+          - V(docker) and V(podman) run each member in a container that a systemd unit manages. See O(etcd_image).
+          - V(procfile) runs members from a Procfile, without root. Each member has its own runner process.
         type: str
         choices: [systemd, docker, podman, procfile]
         default: systemd
       etcd_install:
         description:
-          - V(release) installs a release of O(etcd_version), see O(etcd_release_sources).
-          - V(package) installs the package of Debian or Ubuntu. O(etcd_version) must match it, or be empty.
-          - V(existing) uses the program in O(etcd_release_path).
+          - How etcd is installed.
+          - V(release) installs the release O(etcd_version) from O(etcd_release_sources).
+          - V(package) installs the Debian or Ubuntu package. O(etcd_version) must match the package, or be empty.
+          - V(existing) uses the binaries in O(etcd_release_path).
         type: str
         choices: [release, package, existing]
         default: release
@@ -331,75 +343,78 @@ argument_specs:
         type: dict
         default: {}
       etcd_release_cache:
-        description: A directory on the host in which archives are kept. If it is empty, they are not kept.
+        description:
+          - A directory on the host in which downloaded archives are cached. If it is empty, archives are not kept.
         type: str
         default: ""
       etcd_release_dir:
         description:
-          - The directory that contains a directory for each release, by default C(/opt/etcd).
-          - For containers it is the repository of O(etcd_image), for a Procfile C(releases) in O(etcd_procfile_dir).
+          - The directory that contains a subdirectory for each release, by default C(/opt/etcd).
+          - For containers, the default is the repository of O(etcd_image). For a Procfile, the default is C(releases)
+            in O(etcd_procfile_dir).
         type: str
       etcd_release_path:
         description:
-          - The directory of the release to run.
-          - By default O(etcd_version) in O(etcd_release_dir); C(/usr/bin) for O(etcd_install=package),
-            C(/usr/local/bin) for O(etcd_install=existing).
+          - The directory with the etcd binaries to run.
+          - By default, the subdirectory O(etcd_version) of O(etcd_release_dir); C(/usr/bin) with
+            O(etcd_install=package); C(/usr/local/bin) with O(etcd_install=existing).
         type: str
       etcd_image:
         description:
-          - The container image with its tag. By default the official image of O(etcd_version),
-            C(gcr.io/etcd-development/etcd).
+          - The container image, with its tag. By default, the official image C(gcr.io/etcd-development/etcd) of
+            O(etcd_version).
           - With a digest (V(NAME:TAG@sha256:...)), only that exact image is accepted from any source.
-          - A member runs the image that has this name when its turn comes. If the name later refers to another image, a
-            further run applies it.
+          - A member runs the image that this name refers to when the member is updated. If the name later refers to
+            another image, the next run applies that image.
         type: str
       etcd_image_sources:
         description:
-          - Where to pull the image from, in order of preference. It is then tagged as O(etcd_image). See the module
-            M(quorum.etcd.image).
-          - Nothing is pulled if the engine already has O(etcd_image) with the right O(etcd_version).
-          - By default the official images C(gcr.io/etcd-development/etcd) and C(quay.io/coreos/etcd) of
+          - Where to pull the image from, in order of preference. The pulled image is tagged as O(etcd_image). See the
+            module M(quorum.etcd.image).
+          - Nothing is pulled if the container engine already has O(etcd_image) with the right O(etcd_version).
+          - By default, the official images C(gcr.io/etcd-development/etcd) and C(quay.io/coreos/etcd) of
             O(etcd_version).
         type: list
         elements: str
       etcd_image_registries:
         description:
-          - Options for registries, by host and port. C(ca) is the certificate of their own authority, C(insecure)
-            allows connections without TLS. See the module M(quorum.etcd.image).
+          - Options for image registries, keyed by host and port. C(ca) is the certificate of a registry's private CA,
+            and C(insecure) allows connections without TLS. See the module M(quorum.etcd.image).
         type: dict
         default: {}
       etcd_image_timeout:
-        description: The timeout for each source, in seconds.
+        description: The timeout for pulling the image from each source, in seconds.
         type: int
         default: 300
       etcd_container_engine_install:
         description:
-          - Whether to install Docker (Debian and Ubuntu) or Podman (also Red Hat and its relatives) if it is missing.
-          - Otherwise the run fails on hosts without it.
+          - Whether to install Docker (Debian and Ubuntu) or Podman (also the Red Hat family) if it is missing.
+          - Otherwise, the run fails on hosts without the container engine.
         type: bool
         default: false
       etcd_container_network:
         description:
+          - The network mode of the container.
           - V(host) uses the host's network.
-          - V(bridge) uses a separate network and publishes the ports for clients and members on the address that etcd
-            would listen on.
+          - V(bridge) uses a separate network, and publishes the client and peer ports on the address that etcd would
+            listen on.
         type: str
         choices: [host, bridge]
         default: host
       etcd_container_nameservers:
         description:
-          - The IP addresses of nameservers for the container. By default engines use those in the host's
-            C(/etc/resolv.conf), except loopback addresses if the container has its own network.
-          - With O(etcd_bootstrap=dns) and O(etcd_container_network=bridge) the default is up to three of
+          - The IP addresses of the nameservers for the container. By default, the container engine uses the nameservers
+            in the host's C(/etc/resolv.conf), without loopback addresses if the container has its own network.
+          - With O(etcd_bootstrap=dns) and O(etcd_container_network=bridge), the default is up to three of
             O(etcd_dns_hosts), beginning with the host itself.
         type: list
         elements: str
       etcd_container_mounts:
         description:
-          - Further directories of the host to mount into the container, for example with certificates. C(DIRECTORY) and
-            C(DIRECTORY:TARGET) are mounted read-only. C(DIRECTORY:TARGET:OPTIONS) is only read-only if the options
+          - Additional host directories to mount into the container, for example for certificates. C(DIRECTORY) and
+            C(DIRECTORY:TARGET) are mounted read-only. C(DIRECTORY:TARGET:OPTIONS) is read-only only if the options
             include C(ro), as in C(ro,z).
-          - The data directory is always mounted, with the same path inside and outside.
+          - The data directory is always mounted, at the same path as on the host.
         type: list
         elements: str
         default: []
@@ -412,59 +427,63 @@ argument_specs:
         default: []
       etcd_container_options:
         description:
-          - Further options for the engine's C(run), one per item, such as C(--memory=2g) or C(--memory 2g).
+          - Additional options for C(docker run) or C(podman run), one per item, such as C(--memory=2g) or C(--memory
+            2g).
           - Values are passed unchanged, so do not quote or escape them for a shell.
         type: list
         elements: str
         default: []
       etcd_service:
         description:
-          - The name of the unit, of its container, or of the entry in the Procfile. It must be unique on a machine.
-          - By default V(etcd); with a Procfile O(etcd_name).
+          - The name of the systemd unit and its container, or of the entry in the Procfile. It must be unique on a
+            machine.
+          - By default, V(etcd), or O(etcd_name) for a Procfile.
         type: str
       etcd_config_dir:
         description:
-          - The directory of the environment files. It must be unique on a machine.
-          - By default the directory named after O(etcd_service) in C(/etc), or in O(etcd_procfile_dir) for a Procfile.
+          - The directory for the member's environment files. It must be unique on a machine.
+          - By default, a directory named after O(etcd_service) in C(/etc), or in O(etcd_procfile_dir) for a Procfile.
         type: str
       etcd_data_dir:
         description:
-          - The data directory. It must be unique on a machine. If it changes, the member's turn moves the data there.
-          - By default the directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
+          - The data directory. It must be unique on a machine. If you change it, the next run moves the data when it
+            restarts the member.
+          - By default, a directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
             Procfile.
         type: str
       etcd_former_data_dir:
         description:
-          - Where the data of a member is whose container another tool runs, if its adoption moves it to
+          - The previous data directory of an unmanaged server in a container, from which adoption moves the data to
             O(etcd_data_dir).
-          - The playbook C(quorum.etcd.adopt) sets it for volumes, which engines delete, and for home and
-            temporary directories. It has no meaning once the member is adopted.
+          - The playbook C(quorum.etcd.adopt) sets it if the data is in a volume, which the container engine may delete,
+            or in a home or temporary directory. It has no effect after the member is adopted.
         type: str
         default: ""
       etcd_user:
         description:
-          - The system user that runs etcd. It is created if it is missing. If it is empty, etcd runs as the user that
-            Ansible connects as.
-          - By default V(etcd), for a Procfile empty.
+          - The system user that runs etcd. The user is created if it is missing. If the value is empty, etcd runs as
+            the user that Ansible connects as.
+          - By default, V(etcd), or empty for a Procfile.
         type: str
       etcd_group:
         description: The group of O(etcd_user), by default with the same name.
         type: str
       etcd_procfile_dir:
         description:
-          - The directory of the Procfile and all files of its members. Required with O(etcd_deployment=procfile).
+          - The directory for the Procfile and all files of its members. Required with O(etcd_deployment=procfile).
         type: str
         default: ""
       etcd_procfile_runner:
-        description: The program that runs an entry of the Procfile. It is called with C(start) and the entry's name.
+        description: The executable that runs an entry of the Procfile. It is called with C(start) and the entry's name.
         type: str
         default: honcho
       etcd_python_client:
         description:
-          - How to install the Python library C(etcd3) on the host, for gRPC. It is only needed if etcd's HTTP gateway
-            cannot be used, see the guide on transports. The role verifies that the library can be imported.
+          - How to install the Python gRPC client library C(etcd3) on the host. The library is only needed if etcd's
+            HTTP gateway cannot be used; see the guide on transports. The role verifies that the library can be
+            imported.
           - V(package) installs Debian's C(python3-etcd3). V(venv) creates a virtual environment in C(/opt/etcd/python),
-            where the modules find it.
+            where the modules find the library.
         type: str
         choices: ["", package, venv]
         default: ""
@@ -475,14 +494,16 @@ argument_specs:
         default: [etcd3==0.12.0, grpcio, protobuf]
       etcd_remove_members:
         description:
-          - Names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved aside.
-          - Names without a member are ignored.
+          - The names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved
+            aside.
+          - Names that match no member are ignored.
         type: list
         elements: str
         default: []
       etcd_replace_members:
         description:
-          - Names of members to replace by new ones, on the same host or another. Existing data is moved aside.
+          - The names of members to replace with new members, on the same host or another host. Existing data is moved
+            aside.
           - A member that still has its data is not replaced. Names of members of other clusters in the play are
             ignored.
         type: list
@@ -490,29 +511,31 @@ argument_specs:
         default: []
       etcd_replace_lost:
         description:
-          - Whether to replace a member that has lost its data, although O(etcd_replace_members) does not name it.
-          - This is only done for one member at a time, while all others are healthy, and if no mount that
-            C(/etc/fstab) or a mount unit of systemd configures for the data is missing.
+          - Whether to replace a member that has lost its data, even if O(etcd_replace_members) does not name it.
+          - Only one member is replaced at a time, and only while all other members are healthy. The member is not
+            replaced if a file system that C(/etc/fstab) or a systemd mount unit configures for its data is not mounted.
         type: bool
         default: false
       etcd_allow_downtime:
-        description: Whether to restart a member even if the cluster loses quorum meanwhile, as a cluster of two does.
+        description:
+          - Whether to restart a member even if the cluster loses its quorum during the restart, as a two-member cluster
+            does.
         type: bool
         default: false
       etcd_allow_downgrade:
         description:
-          - Whether an older minor version in O(etcd_version) may downgrade the cluster, by one minor version at a time.
-          - An unfinished upgrade can be reverted without it.
+          - Whether O(etcd_version) may downgrade the cluster to the previous minor version.
+          - Reverting an unfinished upgrade does not require this variable.
         type: bool
         default: false
       etcd_allow_data_loss:
         description:
-          - Whether a restore may replace data that is newer than the snapshot. Only for runs that restore one cluster.
+          - Whether a restore may replace data that is newer than the snapshot. Only allowed in runs that restore a
+            single cluster.
         type: bool
         default: false
       etcd_destroy:
-        description:
-          - The names of the clusters that C(quorum.etcd.destroy) takes down for good.
+        description: The names of the clusters that C(quorum.etcd.destroy) removes permanently.
         type: list
         elements: str
         default: []
@@ -522,86 +545,91 @@ argument_specs:
         default: false
       etcd_backup_every:
         description:
-          - Take a snapshot of the cluster in each period of this length, such as V(15m), V(1h) or V(1d). The healthy
-            members take turns, each on its own disk.
-          - If it is empty or V(off), none are taken.
+          - The interval between scheduled snapshots of the cluster, such as V(15m), V(1h) or V(1d). The healthy members
+            take the snapshots in rotation, and each member stores them on its own disk.
+          - If it is empty or V(off), no snapshots are scheduled.
         type: str
         default: ""
       etcd_backup_log_every:
         description:
-          - Where O(etcd_backup_every) is set, each member also archives its log beside the snapshots, so that any
-            moment can be restored. This is how often, and how much is lost with all disks if there is a restic
-            repository.
-          - V(0) or V(false) turns it off.
+          - How often each member archives its write-ahead log (WAL) for point-in-time recovery, if O(etcd_backup_every)
+            is set. The WAL archive is stored next to the snapshots. With a restic repository, this interval is also the
+            recovery point objective (RPO) for the loss of all disks.
+          - V(0) or V(false) disables WAL archiving.
         type: str
         default: 1m
       etcd_backup_keep:
         description:
-          - How long snapshots and the log after them are kept, such as V(12h), V(7d) or V(4w), in a restic
-            repository up to a day longer.
-          - The newest snapshots, as many as are taken in this time, are never removed, even if the clock is wrong.
+          - How long snapshots and the WAL archive are kept, such as V(12h), V(7d) or V(4w). A restic repository keeps
+            them up to a day longer.
+          - Even if the clock is wrong, the newest snapshots are kept, as many as the schedule takes in this period.
         type: str
         default: 7d
       etcd_backup_dir:
         description:
-          - The directory for snapshots on the members' hosts. Scheduled ones cannot be in C(/tmp).
-          - By default C(/var/backups/etcd), or C(backups) in O(etcd_procfile_dir).
+          - The directory for snapshots on the members' hosts. Scheduled snapshots cannot be stored in C(/tmp).
+          - By default, C(/var/backups/etcd), or C(backups) in O(etcd_procfile_dir) for a Procfile.
         type: path
       etcd_backup_restic:
         description:
-          - Environment variables of restic, such as C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD), to also store each
-            snapshot in its repository. The repository is created if it does not exist.
+          - Environment variables for restic, such as C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD), to also store each
+            snapshot in a restic repository. The repository is created if it does not exist.
         type: dict
         default: {}
       etcd_backup_metrics_dir:
         description:
-          - The directory of node_exporter's textfile collector. If it exists, each snapshot is reported there, and
-            when the member's certificates expire.
+          - The directory of node_exporter's textfile collector. If the directory exists, metrics about each snapshot
+            and about the expiry of the member's certificates are written there.
         type: path
         default: /var/lib/prometheus/node-exporter
       etcd_backup_fetch_dir:
         description:
-          - The directory on the controller to which C(quorum.etcd.backup) copies the snapshot. If it is empty, there is
-            no copy.
-          - By default C(.etcd/backups/CLUSTER) beside the inventory, or C(backups/CLUSTER) if an earlier version has
-            created it.
+          - The directory on the controller to which C(quorum.etcd.backup) copies the snapshot. If it is empty, the
+            snapshot is not copied.
+          - By default, C(.etcd/backups/CLUSTER) next to the inventory, or C(backups/CLUSTER) if an earlier version of
+            the collection created that directory.
         type: str
       etcd_restore:
         description:
-          - What C(quorum.etcd.restore) restores.
-          - V(2026-12-21T14:05) is that moment, if the log was archived then (O(etcd_backup_log_every)). Without a time
-            zone, it is the local time of the controller.
-          - V(latest) is the newest that the members' hosts have, or the newest snapshot in O(etcd_backup_fetch_dir).
-            V(restic) is the newest in O(etcd_backup_restic), and V(restic@2026-12-21T14:05) a moment from there.
-            V(survivors) brings back a cluster that has lost its quorum for good, from the data that is left.
-          - V(PATH) is a snapshot on the controller.
+          - The source that C(quorum.etcd.restore) restores from.
+          - V(2026-12-21T14:05) restores that point in time, if the WAL archive covers it (O(etcd_backup_log_every)). A
+            time without a time zone is in the controller's local time.
+          - V(latest) restores the newest backup on the members' hosts, or the newest snapshot in
+            O(etcd_backup_fetch_dir).
+          - V(restic) restores the newest backup in O(etcd_backup_restic), and V(restic@2026-12-21T14:05) restores a
+            point in time from that repository.
+          - V(survivors) recovers a cluster that has permanently lost its quorum, from the data of the surviving
+            members.
+          - V(PATH) restores a snapshot file on the controller.
         type: str
         default: ""
       etcd_restore_keys:
         description:
-          - Only restore keys that begin with one of these, such as V(/app/), while the cluster serves. Everything else
-            stays as it is. If it is not set, everything is restored.
-          - Keys below C(/quorum.etcd/) are left out.
+          - The key prefixes to restore into the running cluster, such as V(/app/), instead of a full restore. Other
+            keys are not changed. If the variable is not set, the whole cluster is restored.
+          - Keys below C(/quorum.etcd/) are skipped.
         type: list
         elements: str
       etcd_restore_keys_overwrite:
         description:
-          - Whether O(etcd_restore_keys) also writes keys that have another value now. Otherwise, only missing keys come
-            back.
+          - Whether O(etcd_restore_keys) also overwrites keys whose current value differs. Otherwise, only missing keys
+            are restored.
         type: bool
         default: true
       etcd_restore_keys_delete:
-        description: Whether O(etcd_restore_keys) also deletes keys that the snapshot does not have.
+        description: Whether O(etcd_restore_keys) also deletes keys with these prefixes that are not in the snapshot.
         type: bool
         default: false
       etcd_usage_snapshot:
         description:
-          - A snapshot on the controller that C(quorum.etcd.usage) reads instead of the clusters. Only for extra
-            variables (C(-e)).
+          - A snapshot file on the controller that C(quorum.etcd.usage) analyzes instead of the running clusters. It
+            only works as an extra variable (C(-e)).
         type: str
         default: ""
       etcd_gate_timeout:
-        description: How long a member waits until the cluster can spare it, in seconds.
+        description:
+          - How long to wait before stopping a member until the cluster keeps its quorum without that member, in
+            seconds.
         type: int
         default: 60
       etcd_start_timeout:
@@ -610,126 +638,128 @@ argument_specs:
         default: 120
       etcd_shutdown_wait:
         description:
-          - How many seconds a machine that shuts down waits at most until the cluster can spare its member. With V(0),
-            it does not wait.
-          - With authentication, O(etcd_backup_every) must be set, too, since hosts have no other login.
+          - The maximum time that a machine delays its shutdown until the cluster keeps its quorum without the machine's
+            member, in seconds. V(0) disables the delay.
+          - If authentication is enabled, O(etcd_backup_every) must also be set, because hosts only store credentials
+            for scheduled backups.
         type: int
         default: 0
   backup:
     short_description: Back up etcd clusters
-    description: Takes one snapshot of each cluster, proves it, and copies it to the controller.
+    description: Takes one snapshot of each cluster, verifies the snapshot, and copies it to the controller.
     author:
       - the quorum.etcd authors
     options: *options
   restore:
     short_description: Restore etcd clusters
     description:
-      - Restores clusters from a snapshot, or from the data that is left. Members keep serving until the new data is
-        prepared. In check mode the restore is rehearsed.
+      - Restores clusters from a snapshot, to a point in time, or from the data of surviving members. Members keep
+        serving clients until the new data is prepared. Check mode does a test restore and does not change the clusters.
     author:
       - the quorum.etcd authors
     options: *options
   switchover:
-    short_description: Let another data center serve
+    short_description: Switch over to the standby data center
     description:
-      - The members in O(etcd_switchover_to) take over while the cluster serves. The others stand by afterwards.
+      - Makes the members in O(etcd_switchover_to) the voters while the cluster serves clients. The other members become
+        standby members.
     author:
       - the quorum.etcd authors
     options: *options
   failover:
-    short_description: Let the data center serve that is left
+    short_description: Fail over to the standby data center
     description:
-      - Stops what can be reached of the lost data center, and restores the cluster in O(etcd_failover_to) from the
-        newest data that is left.
+      - Stops the reachable servers in the lost data center, and restores the cluster in O(etcd_failover_to) from the
+        newest surviving data.
     author:
       - the quorum.etcd authors
     options: *options
   usage:
     short_description: Show what fills the databases of etcd clusters
-    description:
-      - Shows the keys and their size by what their names begin with, the largest and the most often written ones.
+    description: Shows the number and size of keys by prefix, the largest keys, and the most frequently written keys.
     author:
       - the quorum.etcd authors
     options: *options
   history:
     short_description: Show who changed what, and when
     description:
-      - Reads from the archived log which keys, users and members were changed, and by whom. One host of each cluster
-        does that, and the cluster is not asked.
-      - Only works where O(etcd_backup_every) is set, for the time since then.
+      - Reads from the WAL archive which keys, users and members were changed, and by whom. One host of each cluster
+        reads its archive, without sending requests to the cluster.
+      - Requires O(etcd_backup_every), and only covers the time since scheduled backups were enabled.
     author:
       - the quorum.etcd authors
     options:
       <<: *options
       etcd_history_keys:
-        description: What the names of the keys begin with, such as V(/app/). By default, all changes count.
+        description: The key prefixes whose changes are shown, such as V(/app/). By default, all changes are shown.
         type: list
         elements: str
         default: []
       etcd_history_since:
         description:
-          - From when on changes are shown, such as V(2026-12-21T14:05), or how long ago that was, such as V(30m), V(2h)
+          - The start of the period to show, as a time such as V(2026-12-21T14:05), or as an age such as V(30m), V(2h)
             or V(3d).
-          - Without a time zone, it is the local time of the controller.
+          - A time without a time zone is in the controller's local time.
         type: str
         default: 1h
       etcd_history_until:
-        description: Until when, in the same way. By default, that is now.
+        description:
+          - The end of the period to show, in the format of O(etcd_history_since), by default the current time.
         type: str
         default: ""
       etcd_history_user:
-        description: Only show the changes of this user of etcd.
+        description: The etcd user whose changes are shown. If it is empty, the changes of all users are shown.
         type: str
         default: ""
       etcd_history_kind:
         description:
-          - Which changes to show, some of V(keys), V(users), V(members), V(alarms) and V(compactions). V(users) are
-            also those of roles, permissions and authentication.
-          - By default only V(keys) if O(etcd_history_keys) is set, and else all but V(compactions).
+          - The kinds of changes to show, any of V(keys), V(users), V(members), V(alarms) and V(compactions). V(users)
+            includes changes to roles, permissions and authentication.
+          - By default, only V(keys) if O(etcd_history_keys) is set, and otherwise all kinds except V(compactions).
         type: list
         elements: str
         default: []
       etcd_history_values:
         description:
-          - Whether to show the values of keys, too. They may be secrets, and are only on the screen, in no log of
-            Ansible's.
+          - Whether to also show the values of keys. Values may be secrets, so they are only printed on the screen and
+            never written to Ansible's logs.
         type: bool
         default: false
       etcd_history_order:
-        description: Whether the V(oldest) or the V(newest) change is the first one.
+        description: Whether to list the V(oldest) or the V(newest) change first.
         type: str
         choices: [oldest, newest]
         default: oldest
       etcd_history_limit:
-        description: How many changes to show at most. Those that come first in the O(etcd_history_order) count.
+        description: The maximum number of changes to show. The first changes in O(etcd_history_order) are shown.
         type: int
         default: 100
       etcd_history_cluster_id:
         description:
-          - One of the IDs that the cluster has had. Only needed if all members have lost their data, and others with
-            the same name use the same repository.
+          - A current or previous ID of the cluster. Only needed if all members have lost their data, and other clusters
+            with the same name use the same repository.
         type: str
         default: ""
   defragment:
     short_description: Defragment etcd clusters
     description:
-      - Gives free space in the members' databases back, one member at a time, and ends the alarm C(NOSPACE).
+      - Releases the free space in the members' databases, one member at a time, and clears the C(NOSPACE) alarm.
     author:
       - the quorum.etcd authors
     options: *options
   destroy:
     short_description: Destroy etcd clusters
     description:
-      - Takes the clusters in O(etcd_destroy) down for good. The servers are removed with their files, and their data is
-        moved aside or deleted. Backups and installed releases stay.
+      - Permanently removes the clusters in O(etcd_destroy). The servers and their files are removed, and their data is
+        moved aside or deleted. Backups and installed releases are kept.
     author:
       - the quorum.etcd authors
     options: *options
   adopt:
     short_description: Write the inventory of running clusters
     description:
-      - Observes the etcd servers that run on the hosts of the play, whatever has set them up, and writes an inventory
-        with which this role leaves them as they are. Nothing is changed on the hosts.
+      - Observes the etcd servers that run on the hosts of the play, regardless of how they were set up, and writes an
+        inventory that matches their current configuration. Nothing is changed on the hosts.
     author:
       - the quorum.etcd authors
     options:
@@ -739,58 +769,61 @@ argument_specs:
         type: str
         default: etcd
       etcd_auth_user:
-        description: The etcd user, if the clusters require one.
+        description: The etcd user that the collection logs in as if authentication is enabled.
         type: str
       etcd_auth_password:
-        description: The password of O(etcd_auth_user). It is not written.
+        description: The password of O(etcd_auth_user). The password is not written to the inventory.
         type: str
         default: ""
       etcd_inventory_file:
         description:
-          - The file on the controller to which C(quorum.etcd.adopt) writes the inventory. An existing one is never
+          - The file on the controller to which C(quorum.etcd.adopt) writes the inventory. An existing file is never
             overwritten.
-          - By default C(inventory.yml) beside the present inventory, or in the current directory for a list of hosts.
+          - By default, C(inventory.yml) next to the current inventory, or in the working directory if the inventory is
+            a host list.
         type: str
         default: ""
   unadopt:
-    short_description: Return adopted members to their former units
+    short_description: Return adopted members to their previous units
     description:
-      - Puts the units in charge again that ran the servers before they were adopted, with the present data. The other
-        members must have a quorum. If a former unit is not healthy, its member runs as before.
+      - Runs each server with the unit that ran it before its adoption, and keeps the current data. The other members
+        must have a quorum. If a member is not healthy with its previous unit, the member returns to the collection's
+        unit.
     author:
       - the quorum.etcd authors
     options: *options
   reboot:
     short_description: Reboot the machines of etcd clusters
     description:
-      - Reboots the machines that need it, or those in O(etcd_reboot), one of each cluster at a time. Each stops its
-        member when all others are healthy, and the next one waits until it is healthy again.
+      - Does a rolling reboot of the machines that need a reboot, or of the hosts in O(etcd_reboot), one machine per
+        cluster at a time. A member is only stopped when all other members are healthy, and the next machine waits until
+        that member is healthy again.
     author:
       - the quorum.etcd authors
     options:
       <<: *options
       etcd_reboot:
         description:
-          - The hosts to reboot, or V(all). By default those that need it, after an update of their kernel for example.
+          - The hosts to reboot, or V(all), by default the hosts that need a reboot, for example after a kernel update.
         type: list
         elements: str
         default: []
       etcd_reboot_tasks:
         description:
-          - A file with tasks to run on each machine before it reboots, while its member is stopped, such as updates.
-            The path is relative to the working directory.
-          - If they fail, the member is started again, and the run ends for its cluster.
+          - A task file to run on each machine after its member has stopped and before it reboots, for example to
+            install updates. The path is relative to the working directory.
+          - If a task fails, the member is started again, and the run ends for its cluster.
         type: str
         default: ""
       etcd_reboot_timeout:
-        description: How many seconds a machine may take to reboot.
+        description: How long a machine may take to reboot, in seconds.
         type: int
         default: 600
   stop:
     short_description: Stop etcd servers
     description:
-      - Stops the servers of the hosts in the play, the leader of each cluster last. Data and files are kept.
-      - It does not check whether the clusters can spare them. Without C(--limit), it asks for a confirmation.
+      - Stops the servers on the hosts of the play, and stops the leader of each cluster last. Data and files are kept.
+      - Does not check whether the clusters keep their quorum. Without C(--limit), it asks for confirmation.
     author:
       - the quorum.etcd authors
     options:

@@ -6,8 +6,8 @@ argument_specs:
   main:
     short_description: Run a proxy for an etcd cluster
     description:
-      - Runs C(etcd gateway) or C(etcd grpc-proxy) as a service that starts at boot, and restarts it only if it has
-        changed. It needs no facts.
+      - Runs C(etcd gateway) or C(etcd grpc-proxy) as a service that starts at boot. The service is only restarted if it
+        has changed. The role needs no facts.
     author:
       - the quorum.etcd authors
     options:
@@ -18,10 +18,11 @@ argument_specs:
         default: started
       proxy_kind:
         description:
-          - V(gateway) forwards connections, so clients use gRPC, REST and TLS with the members directly. It works as
-            long as one member is available.
-          - V(grpc-proxy) handles gRPC itself and combines the watches and leases of many clients. It has no REST API,
-            and presents itself as the only member.
+          - The kind of proxy.
+          - V(gateway) forwards TCP connections, so clients use gRPC, REST and TLS directly with the members. A gateway
+            works as long as one member is available.
+          - V(grpc-proxy) handles gRPC itself and coalesces the watches and leases of many clients. A gRPC proxy has no
+            REST API, and presents itself as the only member.
         type: str
         choices: [gateway, grpc-proxy]
         default: gateway
@@ -34,22 +35,22 @@ argument_specs:
         default: []
       proxy_discovery_srv:
         description:
-          - The DNS domain with the SRV records of the members' client URLs. They are read when the proxy starts.
+          - The DNS domain with the SRV records of the members' client URLs. The records are read when the proxy starts.
         type: str
         default: ""
       proxy_discovery_srv_name:
-        description: The suffix of the service name in these records.
+        description: The suffix of the service name in the SRV records.
         type: str
         default: ""
       proxy_insecure_discovery:
         description:
-          - Whether to accept the members in these records without verification. Otherwise only members with a
-            certificate for O(proxy_discovery_srv) are used, and none without TLS.
+          - Whether to accept the members in the SRV records without verification. Otherwise, the proxy only uses
+            members that have a TLS certificate for O(proxy_discovery_srv).
         type: bool
         default: false
       proxy_listen_address:
         description:
-          - The IP address to listen on; V(0.0.0.0) and V(::) are all addresses of the host.
+          - The IP address to listen on; V(0.0.0.0) and V(::) mean all addresses of the host.
           - Anyone who can connect to the proxy can connect to the members.
         type: str
         default: 127.0.0.1
@@ -59,60 +60,63 @@ argument_specs:
         default: 2379
       proxy_advertise_url:
         description:
-          - The URL at which clients reach a V(grpc-proxy). It presents this URL as the only member's.
-          - By default it consists of O(proxy_listen_address) and O(proxy_port). It is required if that address is
-            V(0.0.0.0) or V(::), which clients cannot use.
+          - The URL at which clients reach a V(grpc-proxy). The proxy advertises this URL as the client URL of the only
+            member.
+          - The default is built from O(proxy_listen_address) and O(proxy_port). The variable is required if the listen
+            address is V(0.0.0.0) or V(::), which clients cannot connect to.
         type: str
         default: ""
       proxy_retry_delay:
-        description: How long a V(gateway) does not use a member that failed to answer, in seconds.
+        description: How long a V(gateway) waits before it retries a member that failed to respond, in seconds.
         type: int
         default: 5
       proxy_settings:
-        description: Other settings of C(etcd gateway start) or C(etcd grpc-proxy start), by the names of their flags.
+        description: Additional settings for C(etcd gateway start) or C(etcd grpc-proxy start), keyed by flag name.
         type: dict
         default: {}
       proxy_ca_path:
         description:
-          - The file with the certificate authorities for the members' certificates.
-          - A V(gateway) only uses it for O(proxy_discovery_srv); its clients verify the members' certificates
-            themselves.
+          - The path of the CA certificates that verify the members.
+          - A V(gateway) only uses this file for O(proxy_discovery_srv), because its clients verify the members'
+            certificates themselves.
         type: str
         default: ""
       proxy_client_cert:
-        description: The client certificate of a V(grpc-proxy) for the members, in PEM format.
+        description: The path of the PEM client certificate that a V(grpc-proxy) presents to the members.
         type: str
         default: ""
       proxy_client_key:
-        description: The key of O(proxy_client_cert).
+        description: The path of the private key for O(proxy_client_cert).
         type: str
         default: ""
       proxy_server_cert:
         description:
-          - The server certificate of a V(grpc-proxy) for its clients, in PEM format.
-          - Without it, clients connect without TLS.
+          - The path of the PEM server certificate that a V(grpc-proxy) presents to its clients.
+          - Without a server certificate, clients connect without TLS.
         type: str
         default: ""
       proxy_server_key:
-        description: The key of O(proxy_server_cert).
+        description: The path of the private key for O(proxy_server_cert).
         type: str
         default: ""
       proxy_server_ca_path:
         description:
-          - The file with the certificate authorities for clients of a V(grpc-proxy). Clients then need a certificate.
+          - The path of the CA certificates that verify the clients of a V(grpc-proxy). If it is set, clients must
+            present a certificate.
         type: str
         default: ""
       proxy_version:
         description:
-          - The exact version, such as V(3.6.16). 3.4 to 3.7 are supported.
-          - If it is empty, an existing proxy keeps its version, and a new one gets the newest release that this
+          - The exact etcd version, such as V(3.6.16). 3.4 to 3.7 are supported.
+          - If it is empty, an existing proxy keeps its version, and a new proxy uses the newest release that this
             collection knows.
         type: str
         default: ""
       proxy_install:
         description:
-          - V(release) installs a release of O(proxy_version), see O(proxy_release_sources).
-          - V(existing) uses the program in O(proxy_release_path).
+          - How etcd is installed.
+          - V(release) installs the release O(proxy_version) from O(proxy_release_sources).
+          - V(existing) uses the binary in O(proxy_release_path).
         type: str
         choices: [release, existing]
         default: release
@@ -128,20 +132,22 @@ argument_specs:
         type: dict
         default: {}
       proxy_release_cache:
-        description: A directory on the host in which archives are kept. If it is empty, they are not kept.
+        description:
+          - A directory on the host in which downloaded archives are cached. If it is empty, archives are not kept.
         type: str
         default: ""
       proxy_release_dir:
-        description: The directory that contains a directory for each release.
+        description: The directory that contains a subdirectory for each release.
         type: str
         default: /opt/etcd
       proxy_release_path:
         description:
-          - The directory of the release to run.
-          - By default O(proxy_version) in O(proxy_release_dir), or C(/usr/local/bin) for O(proxy_install=existing).
+          - The directory with the etcd binary to run.
+          - By default, the subdirectory O(proxy_version) of O(proxy_release_dir), or C(/usr/local/bin) with
+            O(proxy_install=existing).
         type: str
       proxy_service:
-        description: The name of the unit. It must be unique on a machine.
+        description: The name of the systemd unit. It must be unique on a machine.
         type: str
         default: etcd-proxy
       proxy_start_timeout:

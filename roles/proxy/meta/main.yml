@@ -4,7 +4,7 @@
 ---
 galaxy_info:
   author: the quorum.etcd authors
-  description: Runs a proxy before an etcd cluster
+  description: Runs a proxy in front of an etcd cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.16"
   standalone: false

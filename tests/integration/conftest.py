@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters for tests; see ``support``."""
+"""Provides the fixture for clusters on loopback addresses; see ``support``."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import Cluster, r
 
 @pytest.fixture
 def clusters(tmp_path: Path) -> t.Iterator[t.Callable[..., Cluster]]:
-    """Makes clusters: ``clusters("3.6.16").bootstrap(3)``. All end with the test, however it goes."""
+    """Yield a cluster factory, as in ``clusters("3.6.16").bootstrap(3)``. All servers are killed after the test."""
     with contextlib.ExitStack() as stack:
 
         def make(version: str, *, connection: Connection | None = None) -> Cluster:

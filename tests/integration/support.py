@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real etcd on loopback: releases by version, and small clusters for tests.
+"""Runs small clusters of real etcd releases on loopback addresses.
 
-Nothing is skipped: a missing version is an error that contains how to install it.
+No test is skipped: a missing release is an error whose message says how to install the release.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ _RELEASES = _ROOT / ".cache" / "releases" / "unpacked"
 
 T = t.TypeVar("T")
 
-_PORTS = range(13000, 32300)  # without those of the example on one machine
+_PORTS = range(13000, 32300)  # _taken_ports excludes the ports that examples/local uses in this range
 _taken_ports: set[int] = {22379, 22380}
 
 _RUNNER = """#!/bin/sh
@@ -43,7 +43,10 @@ wait
 
 
 def release(version: str) -> Path:
-    """The directory with the programs of a version."""
+    """Return the directory with the binaries of an etcd version.
+
+    :raises FileNotFoundError: the version has not been built.
+    """
     directory = _RELEASES / version
     if not (directory / "etcd").is_file():
         raise FileNotFoundError(f"etcd {version} is not there: run tests/lab/build-release {version}")
@@ -51,7 +54,10 @@ def release(version: str) -> Path:
 
 
 def debian_program(package: str, name: str = "", library: str = "") -> str:
-    """A program of a Debian package, which is unpacked for the tests and not installed, like that of its library."""
+    """Return the path of the binary ``name``, which defaults to the name of its Debian ``package``.
+
+    If the binary is not in ``PATH``, the package and its ``library`` package are unpacked into the cache.
+    """
     name = name or package
     installed = shutil.which(name)
     if installed:
@@ -71,10 +77,10 @@ def debian_program(package: str, name: str = "", library: str = "") -> str:
 
 
 def free_port() -> int:
-    """A free port of 127.0.0.1 that this run has not used before.
+    """Return a free port on 127.0.0.1 that this run has not used before.
 
-    It is below the kernel's range for outgoing connections, so that a stopped member finds it free again. Parallel
-    workers of a run use different ports.
+    The port is below the kernel's ephemeral range, so that it is still free when a stopped member starts again.
+    Parallel workers of a run use different ports.
     """
     worker = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:])
     step = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
@@ -89,20 +95,20 @@ def free_port() -> int:
 
 
 def write_runner(directory: Path) -> Path:
-    """A program that runs an entry of a Procfile like any other runner, but starts in a hundredth of the time."""
+    """Write a minimal Procfile runner, which starts a hundred times faster than real ones, and return its path."""
     program = directory / "runner"
     program.write_text(_RUNNER)
     program.chmod(0o755)
     return program
 
 
-STATE_LIMIT = 300.0  # seconds, which are only reached if something hangs
+STATE_LIMIT = 300.0  # seconds; only reached if something hangs
 
 
 def eventually(what: t.Callable[[], T], *, why: str = "") -> T:
-    """Call ``what`` every 50 ms until its result is true, and return that.
+    """Call ``what`` every 50 ms until it returns a true value, and return that value.
 
-    :raises TimeoutError: it was not true in time.
+    :raises TimeoutError: the value was still false after ``STATE_LIMIT`` seconds.
     """
     deadline = time.monotonic() + STATE_LIMIT
     while True:
@@ -132,7 +138,7 @@ class Server:
             "ETCD_ADVERTISE_CLIENT_URLS": self.client_url,
             "ETCD_LISTEN_PEER_URLS": self.peer_url,
             "ETCD_INITIAL_ADVERTISE_PEER_URLS": self.peer_url,
-            # Keeps tests quick: no waiting for disks, and passwords that are cheap to guess.
+            # Keeps tests fast: no fsync, and cheap password hashing.
             "ETCD_UNSAFE_NO_FSYNC": "true",
             "ETCD_BCRYPT_COST": "4",
         }
@@ -161,13 +167,13 @@ class Server:
             )
 
     def signal(self, number: int) -> None:
-        """Send a signal to this process and whatever it has started."""
+        """Send a signal to the server's process group."""
         if self.process is not None and self.process.poll() is None:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, number)
 
     def pause(self) -> None:
-        """Pause the process. The kernel stops its threads one after the other, so wait for the last."""
+        """Pause the process, and wait until the kernel has stopped all its threads."""
         self.signal(signal.SIGSTOP)
         eventually(lambda: set(self._states()) == {"T"}, why=f"{self.name} paused")
 
@@ -196,14 +202,14 @@ class Server:
         self.start()
 
     def wipe(self) -> None:
-        """Lose the disk: move the data directory aside. The process must not be running."""
+        """Simulate a lost disk by moving the data directory aside. The process must not be running."""
         if self.running:
             raise RuntimeError(f"{self.name} is running")
         if self.data.exists():
             self.data.rename(self.directory / f"lost-{time.monotonic_ns()}")
 
     def wait_for_exit(self) -> int:
-        """The exit status of a process that ends by itself."""
+        """Wait until the process exits by itself, and return its exit status."""
         if self.process is None:
             raise RuntimeError(f"{self.name} was never started")
         return self.process.wait(STATE_LIMIT)
@@ -228,12 +234,12 @@ class Cluster:
         self._clients: list[Client] = []
 
     def add_server(self, name: str, *, scheme: str = "http") -> Server:
-        """A server that is not a member yet; not started."""
+        """Create a server that is neither started nor a member yet."""
         self.servers[name] = server = Server(name, self.directory / name, self.version, scheme=scheme)
         return server
 
     def bootstrap(self, size: int, *, scheme: str = "http", healthy: bool = True, **environment: str) -> Cluster:
-        """Start ``size`` servers as a new cluster, and wait for all to be healthy (unless not desired)."""
+        """Start ``size`` servers as a new cluster and, if ``healthy`` is set, wait until all are healthy."""
         for number in range(1, size + 1):
             self.add_server(f"n{number}", scheme=scheme)
         initial = self.initial_cluster()
@@ -263,7 +269,7 @@ class Cluster:
         return client
 
     def check_endpoints(self) -> tuple[ObservedEndpoint, ...]:
-        """The state of every server."""
+        """Return the observed state of every server."""
         clients = [connect(url, self.connection) for url in self.endpoints]
         try:
             return check_endpoints(clients, timeout=1.0)
@@ -272,9 +278,9 @@ class Cluster:
                 client.close()
 
     def wait_healthy(self, *names: str) -> None:
-        """Wait until the named servers (all by default) are healthy.
+        """Wait until the named servers, by default all servers, are healthy.
 
-        :raises TimeoutError: with the last lines of the logs.
+        :raises TimeoutError: a server did not become healthy. The message has the last lines of each server's log.
         """
         clients = [self.client(name) for name in names or self.servers]
         try:
@@ -284,7 +290,7 @@ class Cluster:
             raise TimeoutError(f"not healthy within {STATE_LIMIT:g} s\n{logs}") from error
 
     def leader(self) -> Server:
-        """The leader. Waits for an election."""
+        """Wait until a leader is elected, and return its server."""
 
         def find() -> Server | None:
             for server, observed in zip(self.servers.values(), self.check_endpoints()):
@@ -295,7 +301,7 @@ class Cluster:
         return t.cast("Server", eventually(find, why="no leader"))
 
     def close(self) -> None:
-        """Kill everything, paused processes as well."""
+        """Close all clients, and kill all servers, including paused servers."""
         for client in self._clients:
             client.close()
         for server in self.servers.values():

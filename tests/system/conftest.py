@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters on test hosts; see ``harness``."""
+"""Provides the fixtures for clusters on test hosts; see ``harness``."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _FAILED = pytest.StashKey[bool]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Remove hosts also where the run is asked to end."""
+    """Turn SIGTERM into an interrupt so that fixtures remove their hosts, and clear hosts of earlier runs."""
 
     def stop(_number: int, _frame: types.FrameType | None) -> None:
         raise KeyboardInterrupt
@@ -51,7 +51,7 @@ def pytest_runtest_makereport(
 
 @pytest.fixture(scope="module")
 def make_cluster(request: pytest.FixtureRequest) -> t.Iterator[MakeCluster]:
-    """Makes the cluster of a module: starts hosts ``etcd1`` and so on, and rolls out. See ``MakeCluster``."""
+    """Yield a function that starts the hosts of a module's cluster and deploys it. See ``MakeCluster``."""
     directory = _ROOT / ".cache" / "logs" / "system" / f"{request.path.stem}{os.environ.get('PYTEST_XDIST_WORKER', '')}"
     shutil.rmtree(directory, ignore_errors=True)
     with contextlib.ExitStack() as stack:
@@ -71,13 +71,13 @@ def make_cluster(request: pytest.FixtureRequest) -> t.Iterator[MakeCluster]:
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Three members. A module may override this one."""
+    """Return a deployed cluster with three members. A module may override this fixture."""
     return make_cluster()
 
 
 @pytest.fixture(autouse=True)
 def _checked(request: pytest.FixtureRequest) -> t.Iterator[None]:
-    """A test begins with a whole cluster, and leaves one."""
+    """Skip a test after an earlier failure in its module, and check that each test leaves a healthy cluster."""
     if "cluster" not in request.fixturenames:
         yield
         return
@@ -92,7 +92,7 @@ def _checked(request: pytest.FixtureRequest) -> t.Iterator[None]:
 
 @pytest.fixture
 def writer(cluster: Cluster, tmp_path: Path) -> t.Iterator[Writer]:
-    """A client that writes to the cluster during the whole test, and loses nothing."""
+    """Yield a client that writes during the whole test, and check afterwards for lost writes and outages."""
     made = Writer(cluster, tmp_path)
     try:
         yield made

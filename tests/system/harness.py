@@ -2,34 +2,35 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters on real test hosts (Debian, systemd, ssh): playbooks run as a user runs them, Python asks what came of it.
+"""Runs playbooks against clusters on real test hosts (Debian, systemd, SSH), and inspects the results.
 
 How to add a test:
 
-* Write a function in the module whose cluster fits, or in a new module ``test_SUBJECT.py``. A module has hosts of its
-  own, and modules run beside each other.
-* Ask for the fixture ``cluster``: three healthy members, rolled out. A module that needs another one overrides it::
+* Write a function in a module whose cluster suits the test, or in a new module ``test_SUBJECT.py``. Each module has its
+  own hosts, and modules run in parallel.
+* Request the fixture ``cluster``, which has three deployed and healthy members. A module can override the fixture::
 
       @pytest.fixture(scope="module")
       def cluster(make_cluster: MakeCluster) -> Cluster:
           return make_cluster(members=3, spares=1, etcd_version="3.6.14")
 
-* Run a playbook: ``run = cluster.site(etcd_settings={"snapshot-count": 20000})``. Keywords are extra variables of this
-  run, words are options (``"--limit=etcd1"``). What lasts goes into the inventory: ``cluster.variables``,
-  ``cluster.members``, ``cluster.inventory``. A run must succeed, or fail where ``fails=True`` is given. See ``Run`` for
-  what it knows.
-* Ask etcd and the hosts: ``cluster.leader``, ``cluster.state()``, ``host.server()``, ``host.run("…")``.
-* Hosts have Debian 12, unless the cluster is made with ``suite="trixie"``.
+* Run a playbook: ``run = cluster.site(etcd_settings={"snapshot-count": 20000})``. Keyword arguments are extra variables
+  for this run, and positional arguments are command-line options (``"--limit=etcd1"``). Put lasting settings into the
+  inventory: ``cluster.variables``, ``cluster.members``, ``cluster.inventory``. A run must succeed, or fail if
+  ``fails=True`` is given. ``Run`` has the results.
+* Inspect etcd and the hosts: ``cluster.leader``, ``cluster.state()``, ``host.server()``, ``host.run("…")``.
+* Hosts run Debian 12, unless the cluster is created with ``suite="trixie"``.
 * Clusters have no TLS, unless a test sets ``etcd_tls``: ``make_cluster(etcd_tls=True)``. The writer then uses the
   operator's certificate, see ``cluster.client_environment``.
-* Ask for the fixture ``writer`` too, and a client writes during the whole test. The test fails where an acknowledged
-  write is missing afterwards, or where writes were out for longer than ``writer.limit`` seconds.
+* Request the fixture ``writer`` to have a client write during the whole test. The test fails if an acknowledged write
+  is missing afterwards, or if no write succeeded for more than ``writer.limit`` seconds.
 
-Once rolled out, a test leaves a cluster whose members are those of the inventory, all healthy: that is checked after
-each. It may leave other settings, so a test relies on none. After a failed test the rest of the module is skipped.
+Once the cluster is deployed, each test must leave all members of the inventory healthy, and no other members. This is
+checked after each test. A test may leave other settings changed, so no test may rely on them. After a failed test, the
+rest of the module is skipped.
 
-Run one with ``make setup && .venv/bin/python -m pytest tests/system/test_rollout.py -k setting`` as root, after
-``tests/lab/up``. ``-s`` shows the playbooks' output; a failure shows its end.
+To run a test, run ``tests/lab/up``, and then, as root, ``make setup && .venv/bin/python -m pytest
+tests/system/test_rollout.py -k setting``. ``-s`` shows the playbooks' output. A failure shows the end of the output.
 """
 
 from __future__ import annotations
@@ -62,7 +63,7 @@ APT = "export DEBIAN_FRONTEND=noninteractive; apt-get -qq update; apt-get -qq in
 """A shell command that installs Debian packages."""
 
 BAD_SETTINGS = {"auth-token": "jwt,pub-key=/nowhere/token.pub,priv-key=/nowhere/token.key,sign-method=RS256"}
-"""Settings that etcd exits on, though no check can know."""
+"""Settings that pass validation, but make etcd exit at startup."""
 
 # Timeouts in seconds, which are only reached if something hangs.
 PLAY_LIMIT = 600.0
@@ -74,17 +75,17 @@ OUTAGE = 3.0
 SHOWN_LINES = 50
 UNSHOWN = ("ok: ", "skipping: ", "included: ")
 
-# What a test starts does not outlive it, even where it is killed.
+# A command prefix that terminates a child process when the test process dies, even by SIGKILL.
 BOUND = ("setpriv", "--pdeathsig=TERM", "--")
 
 SOAK = "SOAK" in os.environ
-"""Whether to run what takes long, too: more points at which runs are killed, more seeds."""
+"""Whether to also run the slow tests, with more kill points and more seeds."""
 
 soak = pytest.mark.skipif(not SOAK, reason="for make soak")
-"""For a test on hosts that takes long, and whose faults other tests find, too."""
+"""Marks a slow test whose faults other tests also find."""
 
 WRITER_PAUSE = 0.01 if SOAK else 0.05
-"""Seconds between writes. Without a pause, writers and etcd take a quarter of two processors."""
+"""Seconds between writes. Without a pause, the writers and etcd use a quarter of two CPUs."""
 
 T = t.TypeVar("T")
 
@@ -93,20 +94,20 @@ class MakeCluster(t.Protocol):
     def __call__(
         self, members: int = 3, spares: int = 0, *, rolled_out: bool = True, suite: str = "latest", **variables: t.Any
     ) -> Cluster:
-        """Start hosts ``etcd1`` and so on in a lab of their own; the first ``members`` are in the inventory.
+        """Start the hosts ``etcd1``, ``etcd2``, … in a new lab, and put the first ``members`` into the inventory.
 
-        ``suite`` is the Debian of the hosts, see ``tests/lab/hosts``.
+        ``suite`` is the Debian release of the hosts, see ``tests/lab/hosts``.
         """
 
 
 class HostCommandError(Exception):
-    """A command on a host failed; with what it printed."""
+    """A command on a host failed. The message includes the command's output."""
 
 
 def eventually(what: t.Callable[[], T], why: str, within: float = STATE_LIMIT) -> T:
-    """Call ``what`` until its result is true, and return that.
+    """Call ``what`` until it returns a true value, and return that value.
 
-    :raises TimeoutError: it was not true in time.
+    :raises TimeoutError: the value was still false after ``within`` seconds.
     """
     deadline = time.monotonic() + within
     while True:
@@ -123,22 +124,22 @@ def eventually(what: t.Callable[[], T], why: str, within: float = STATE_LIMIT) -
 
 @dataclasses.dataclass(frozen=True)
 class Server:
-    """The etcd process that systemd runs on a host. Times are of the clock that all hosts share, in seconds."""
+    """The etcd process that systemd runs on a host. Times are seconds on the monotonic clock that all hosts share."""
 
     pid: int
     started: float
-    """when systemd last had it running"""
+    """When the unit last became active."""
     stopped: float
-    """when systemd last stopped it, 0 for never"""
+    """When the unit last stopped, or 0 if it never has."""
     executable: str
     environment: t.Mapping[str, str]
-    """what etcd reads of it"""
+    """The ``ETCD_*`` variables of the process."""
 
 
 def restarted(before: t.Mapping[str, Server], after: t.Mapping[str, Server]) -> list[str]:
-    """The hosts whose servers were restarted in between, in order.
+    """Return the hosts whose servers restarted between two observations, in the order of their restarts.
 
-    :raises AssertionError: two were down at the same time.
+    :raises AssertionError: two servers were down at the same time.
     """
     changed = [host for host in after if after[host].pid != before[host].pid]
     hosts = sorted(changed, key=lambda host: after[host].stopped)
@@ -159,9 +160,9 @@ class Host:
         return self.name
 
     def run(self, command: str, *, given: str = "", check: bool = True) -> str:
-        """Run a shell command as root, with ``given`` as its standard input; its standard output.
+        """Run a shell command as root, with ``given`` as its standard input, and return its standard output.
 
-        :raises HostCommandError: it failed, and ``check`` is set.
+        :raises HostCommandError: the command failed, and ``check`` is set.
         """
         done = subprocess.run(
             self._ssh(command), input=given, capture_output=True, text=True, timeout=COMMAND_LIMIT, check=False
@@ -172,7 +173,7 @@ class Host:
         return done.stdout
 
     def write(self, path: str, content: str) -> None:
-        """Write a file that all may read, with its directories."""
+        """Write a world-readable file, and create its parent directories."""
         self.run(f"mkdir -p $(dirname {path}) && cat >{path}", given=content)
 
     def start(self, command: str) -> subprocess.Popen[bytes]:
@@ -183,9 +184,9 @@ class Host:
         return ["ssh", *ssh_options(self.lab), f"-i{KEY}", f"root@{self.address}", command]
 
     def server(self, service: str = "etcd") -> Server:
-        """The process that runs as this service.
+        """Return the process that runs as the given systemd service.
 
-        :raises HostCommandError: there is none.
+        :raises HostCommandError: the service has no process.
         """
         properties = "MainPID,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic"
         text = self.run(
@@ -217,7 +218,7 @@ class Host:
 
 
 def ssh_directory(lab: str) -> Path:
-    """Where ssh keeps connections to a lab open; ``tests/lab/hosts down`` closes them."""
+    """Return the directory of a lab's SSH control sockets, which ``tests/lab/hosts down`` closes."""
     return Path("~/.ansible/cp").expanduser() / f"quorum-etcd-{lab}"
 
 
@@ -230,9 +231,10 @@ def ssh_options(lab: str) -> list[str]:
 
 @contextlib.contextmanager
 def lab(names: t.Sequence[str], suite: str = "latest") -> t.Iterator[dict[str, Host]]:
-    """Hosts in a network of their own, removed in the end; those of a killed run are removed by a later one.
+    """Start hosts in their own network, yield them by name, and remove them on exit.
 
-    While it lives, this process holds the lock of the lab's name: all runs on this machine share the numbers.
+    A later run removes the hosts of a killed run. All runs on a machine share the lab numbers, so this process holds a
+    lock on its number while the lab exists.
     """
     with contextlib.ExitStack() as stack:
         number = next((number for number in range(1, 255) if _claimed(stack, number)), None)
@@ -250,7 +252,7 @@ def lab(names: t.Sequence[str], suite: str = "latest") -> t.Iterator[dict[str, H
 
 
 def _claimed(stack: contextlib.ExitStack, number: int) -> bool:
-    """Whether no other process has the lab of this number; then this one has it until the stack ends."""
+    """Try to lock a lab number until ``stack`` closes, and return whether that succeeded."""
     LOCKS.mkdir(parents=True, exist_ok=True)
     handle = (LOCKS / f"quorum-etcd-system-{number}.lock").open("a")
     try:
@@ -266,14 +268,14 @@ def _claimed(stack: contextlib.ExitStack, number: int) -> bool:
 
 
 def role_play(role: str, hosts: str, **variables: t.Any) -> dict[str, t.Any]:
-    """A play that runs a role of this collection, as users write it."""
+    """Return a play that imports a role of this collection, as a user would write it."""
     task = {"ansible.builtin.import_role": {"name": f"quorum.etcd.{role}"}, "vars": variables}
     return {"hosts": hosts, "gather_facts": False, "tasks": [task]}
 
 
 @dataclasses.dataclass(frozen=True)
 class Result:
-    """What a task gave on a host, see ``tests/lab/callbacks/record.py``."""
+    """The result of a task on a host, see ``tests/lab/callbacks/record.py``."""
 
     host: str
     task: str
@@ -281,13 +283,13 @@ class Result:
     outcome: str
     """ok, changed, failed, unreachable or skipped"""
     remote: bool
-    """whether the host itself had to do something"""
+    """Whether the task ran anything on the host itself."""
     result: t.Mapping[str, t.Any]
 
 
 @dataclasses.dataclass(frozen=True)
 class Run:
-    """A playbook's run that has ended."""
+    """A finished playbook run."""
 
     code: int
     output: str
@@ -302,7 +304,7 @@ class Run:
 
     @property
     def failures(self) -> list[Result]:
-        """Tasks that failed by themselves, not because of another host."""
+        """The failed tasks, without those that only failed because another host had failed."""
         return [one for one in self.results if one.outcome == "failed" and not one.result.get("left")]
 
     @property
@@ -311,7 +313,7 @@ class Run:
 
     @property
     def rolled_back(self) -> bool:
-        """Whether each server whose change failed runs as before."""
+        """Whether at least one task failed, and every failed change was rolled back."""
         return bool(self.failures) and all(one.result.get("rolled_back") for one in self.failures)
 
     @property
@@ -320,7 +322,7 @@ class Run:
         return "\n".join(str(one.result.get("msg")) for one in self.failures)
 
     def observed(self, host: str) -> t.Mapping[str, t.Any]:
-        """The run's observation of a host, before it changed anything, see the module ``server_info``."""
+        """Return the run's first observation of a host, see the module ``server_info``."""
         return t.cast(
             "t.Mapping[str, t.Any]",
             next(one.result["server"] for one in self.results if one.action == "observe" and one.host == host),
@@ -331,7 +333,7 @@ class Run:
 
 
 class Playbook:
-    """A playbook that runs. It ends with the ``with`` block at the latest."""
+    """A running playbook. Leaving the ``with`` block kills it if it is still running."""
 
     def __init__(self, command: t.Sequence[str], environment: t.Mapping[str, str], directory: Path) -> None:
         self.command = command
@@ -356,7 +358,7 @@ class Playbook:
     def kill(self) -> None:
         """Kill the run and all its processes on this machine. Processes on hosts are not affected."""
         if self.process.poll() is None:
-            self.process.send_signal(signal.SIGSTOP)  # it starts nothing more
+            self.process.send_signal(signal.SIGSTOP)  # keeps it from starting more processes
             eventually(lambda: _state_of(self.process.pid) in "TtZX", "the playbook has stopped")
             for pid in (*_descendants(self.process.pid), self.process.pid):
                 with contextlib.suppress(ProcessLookupError):
@@ -368,9 +370,9 @@ class Playbook:
         return (self.directory / "output").read_text(errors="replace")
 
     def wait(self) -> Run:
-        """The result of the run; without task results if it was killed.
+        """Wait for the playbook, print the end of its output, and return the run. A killed run has no task results.
 
-        :raises subprocess.TimeoutExpired: it hangs.
+        :raises subprocess.TimeoutExpired: the playbook did not finish within ``PLAY_LIMIT`` seconds.
         """
         begun, code = time.monotonic(), None
         try:
@@ -392,7 +394,7 @@ def _state_of(pid: int) -> str:
 
 
 def _descendants(pid: int) -> list[int]:
-    """All that a process has started, and what these have, whatever session they are in."""
+    """Return the PIDs of all descendants of a process, including descendants in other sessions."""
     parents: dict[int, list[int]] = {}
     for path in Path("/proc").glob("[0-9]*/stat"):
         with contextlib.suppress(OSError):
@@ -406,7 +408,7 @@ def _descendants(pid: int) -> list[int]:
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """A member as etcd shows it. ``version`` is empty where it does not answer."""
+    """A member as etcd reports it. ``version`` is empty if the member does not respond."""
 
     name: str
     id: int
@@ -417,11 +419,11 @@ class Member:
 
 
 class Cluster:
-    """An inventory with one cluster, and what a user does with it.
+    """An inventory with one cluster, and methods that act on the cluster as a user would.
 
-    ``hosts`` has all hosts of the lab, those of the inventory's group ``etcd`` and spare ones. Playbooks are those of
-    the version in ``collections``, which is this one unless a test sets another. They run with the
-    ansible-core of ``python``, and with the environment variables in ``ansible_settings``.
+    ``hosts`` has all hosts of the lab: the hosts in the group ``etcd``, and the spare hosts. Playbooks come from the
+    collections path ``collections``, which is this checkout unless a test changes it. They run with the ansible-core of
+    ``python``, and with the environment variables in ``ansible_settings``.
     """
 
     def __init__(
@@ -464,13 +466,13 @@ class Cluster:
         self.members[host] = {"ansible_host": self.hosts[host].address, **variables}
 
     def host(self, member: str) -> Host:
-        """The machine at which the inventory has this member."""
+        """Return the test host at the member's address in the inventory."""
         return next(host for host in self.hosts.values() if host.address == self.members[member]["ansible_host"])
 
     # playbooks
 
     def start(self, playbook: str | t.Sequence[t.Any], *options: str, **variables: t.Any) -> Playbook:
-        """Start a playbook by its name, or from plays as they stand in a file. Use it with ``with``."""
+        """Start a playbook, given by name or as a list of plays. Use the result as a context manager."""
         self._runs += 1
         directory = self.directory / f"run{self._runs}"
         directory.mkdir(parents=True)
@@ -491,7 +493,10 @@ class Cluster:
         fails: bool | None = False,
         **variables: t.Any,
     ) -> Run:
-        """Run a playbook to its end, see ``start``. It must fail exactly where ``fails`` is true; ``None``: it may."""
+        """Run a playbook to completion, see ``start``.
+
+        The run must fail if ``fails`` is true, and succeed if it is false. ``None`` accepts both.
+        """
         with self.start(playbook, *options, **variables) as started:
             run = started.wait()
         assert "Ignored undocumented keys" not in run.output or self.has_hostile_host, "add the key to RETURN"
@@ -517,13 +522,13 @@ class Cluster:
             "ANSIBLE_NOCOLOR": "true",
             "ANSIBLE_PIPELINING": "true",
             "ANSIBLE_PRIVATE_KEY_FILE": str(KEY),
-            "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3",  # its discovery takes a fifth of a run
+            "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3",  # interpreter discovery takes a fifth of a run
             "ANSIBLE_REMOTE_USER": "root",
             "ANSIBLE_SSH_ARGS": ssh,
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(any_host.lab)),
             "ANSIBLE_TIMEOUT": "60",  # to connect; busy machines take more than the default of 10 s
             "COLUMNS": "10000",  # messages are not broken into lines
-            "PYTHONUNBUFFERED": "1",  # the output is followed
+            "PYTHONUNBUFFERED": "1",  # tests read the output while the playbook runs
             **self.ansible_settings,
         }
 
@@ -531,18 +536,18 @@ class Cluster:
 
     @property
     def user(self) -> str:
-        """NAME:PASSWORD of the user that the inventory names, empty for none."""
+        """``NAME:PASSWORD`` of the inventory's etcd user, or an empty string if no password is set."""
         password = self.variables.get("etcd_auth_password")
         return f"{self.variables.get('etcd_auth_user', 'root')}:{password}" if password else ""
 
     @property
     def has_tls(self) -> bool:
-        """Whether members have certificates of the collection. A test asks for them with ``etcd_tls=True``."""
+        """Whether the members use certificates that the collection manages (``etcd_tls=True``)."""
         return self.variables.get("etcd_tls", False) is not False
 
     @property
     def client_environment(self) -> dict[str, str]:
-        """What etcdctl and the writer need on this machine, as an operator has it."""
+        """The ``ETCDCTL_*`` variables with which etcdctl and the writer connect from this machine."""
         found = {"ETCDCTL_USER": self.user} if self.user else {}
         if self.has_tls:
             files = {"ETCDCTL_CACERT": "ca.crt", "ETCDCTL_CERT": "operator.crt", "ETCDCTL_KEY": "operator.key"}
@@ -550,13 +555,13 @@ class Cluster:
         return found
 
     def client_url(self, member: str) -> str:
-        """Where clients on this machine reach a member."""
+        """Return the URL at which clients on this machine reach a member."""
         return f"{'https' if self.has_tls else 'http'}://{self.host(member).address}:2379"
 
     def etcdctl(self, *commands: str, host: str = "") -> list[t.Any]:
-        """Run etcdctl as an administrator of this host would, else of the first; the JSON that each command printed.
+        """Run etcdctl commands on ``host``, by default the first member, and return the parsed JSON of each command.
 
-        :raises HostCommandError: one failed.
+        :raises HostCommandError: a command failed.
         """
         host = host or next(iter(self.members))
         engine = self.members[host].get("etcd_deployment")
@@ -568,9 +573,9 @@ class Cluster:
         return [json.loads(line) for line in text.splitlines() if line.startswith(("{", "[", "null"))]
 
     def state(self) -> dict[str, Member]:
-        """All members by name, as etcdctl shows them on the first host whose server answers.
+        """Return all members by name, as etcdctl reports them on the first host whose server responds.
 
-        :raises HostCommandError: none does.
+        :raises HostCommandError: no server responds.
         """
         problems = []
         for name in self.members:
@@ -581,7 +586,7 @@ class Cluster:
         raise HostCommandError("\n".join(problems))
 
     def _state(self, host: str) -> dict[str, Member]:
-        # these fail where one member of many does
+        # The endpoint commands fail if any one member is down.
         ignored = "--cluster || true"
         found = self.etcdctl("member list", f"endpoint status {ignored}", f"endpoint health {ignored}", host=host)
         listed, status, health = found[0]["members"], found[1] or [], found[2] or []
@@ -601,7 +606,7 @@ class Cluster:
 
     @property
     def leader(self) -> str:
-        """The host whose member leads, once there is one."""
+        """The host of the leader. Waits until a leader is elected."""
         return eventually(lambda: next((one.name for one in self.state().values() if one.leads), ""), "a leader")
 
     @property
@@ -611,13 +616,13 @@ class Cluster:
         return [host for host in self.members if host != leader]
 
     def servers(self) -> dict[str, Server]:
-        """The process of each member, by host."""
+        """Return the process of each member, by host."""
         return {host: self.host(host).server() for host in self.members}
 
     def check(self) -> None:
-        """Wait until the members are those of the inventory, all voters and healthy.
+        """Wait until the member list matches the inventory, and all members are healthy voters.
 
-        :raises AssertionError: they are not, after a while.
+        :raises AssertionError: the cluster did not reach that state in time.
         """
         expected = sorted(host.get("etcd_name", name) for name, host in self.members.items())
         found: dict[str, Member] = {}
@@ -642,9 +647,11 @@ class Cluster:
 
 
 class Point(t.NamedTuple):
-    """When to kill: ``test``, a shell condition, is true on ``times`` hosts, or ``text`` is in the output so often.
+    """The point at which a run is killed.
 
-    ``modules`` says that what Ansible runs on the hosts is killed, too. The run has so many ``forks``.
+    The point is reached when the shell condition ``test`` is true on ``times`` hosts, or when ``text`` has appeared
+    ``times`` times in the output. With ``modules``, the modules that run on the hosts are killed as well. ``forks`` is
+    the run's ``--forks``.
     """
 
     name: str
@@ -657,9 +664,9 @@ class Point(t.NamedTuple):
 
 
 def kill_at(cluster: Cluster, point: Point, playbook: str = SITE, **variables: t.Any) -> None:
-    """Start a run and kill it at the point.
+    """Start a playbook, and kill it at the given point.
 
-    :raises AssertionError: it ended before.
+    :raises AssertionError: the run ended or timed out before it reached the point.
     """
     loop = f"until {point.test or 'false'}; do sleep 0.02; done"
     watchers = [cluster.hosts[host].start(loop) for host in cluster.members] if point.test else []
@@ -689,7 +696,7 @@ def _ended(watchers: t.Iterable[t.Any]) -> int:
 
 
 class Writer:
-    """A client that writes without pause, see ``tests/lab/writer.py``. To ask for its verdict stops it."""
+    """A client that writes continuously, see ``tests/lab/writer.py``. Reading any of its results stops it."""
 
     def __init__(self, cluster: Cluster, directory: Path) -> None:
         self.limit = OUTAGE
@@ -730,9 +737,9 @@ class Writer:
         return float(self._verdict["gap"])
 
     def check(self) -> None:
-        """Verify that no write was lost and that there was no outage.
+        """Verify that no acknowledged write was lost, and that no gap between writes reached ``limit`` seconds.
 
-        :raises AssertionError: there was.
+        :raises AssertionError: a write was lost, a gap was too long, or the writer did not exit cleanly.
         """
         assert self._verdict["ended"], "the writer did not end by itself"
         assert self.lost == 0, self._verdict
@@ -741,9 +748,9 @@ class Writer:
 
 @contextlib.contextmanager
 def linearizable(cluster: Cluster) -> t.Iterator[None]:
-    """Clients of etcd's own library use the cluster meanwhile. They must see what a single copy of the data could show.
+    """Run clients with etcd's Go library during the ``with`` block, and check that their history is linearizable.
 
-    :raises AssertionError: they did not.
+    :raises AssertionError: the history is not linearizable, or has too few operations.
     """
     if shutil.which("go") is None:
         pytest.skip("needs Go")

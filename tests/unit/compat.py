@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Functions of ansible-core 2.19 that the tests use, for older releases too."""
+"""Provides the functions of ansible-core 2.19 that the tests use, also on older releases."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if _DATA_TAGGING or t.TYPE_CHECKING:
 else:
 
     def trust_as_template(value: t.Any) -> t.Any:
-        """Older releases evaluate templates wherever they are."""
+        """Return the value unchanged, because older releases trust all templates."""
         return value
 
 

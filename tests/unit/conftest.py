@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes this tree importable as a collection, and properties repeatable.
+"""Makes this tree importable as a collection, and makes the Hypothesis tests repeatable.
 
-``HYPOTHESIS_PROFILE=search`` looks for new examples, and for more of them, instead of the same ones every time.
-``quick`` tries a fifth of those.
+By default, each run tries the same examples. ``HYPOTHESIS_PROFILE=quick`` tries a fifth of them, and ``search`` tries
+more examples, which differ in each run.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # type: ignore[
 
 
 def _compile_templates_once() -> None:
-    """Hundreds of tests evaluate the same templates of a role, and most of that time is their compilation."""
+    """Cache compiled Jinja templates, because hundreds of tests spend most of their time compiling them."""
     import jinja2
 
     compile_anew = jinja2.Environment.compile
@@ -53,7 +53,7 @@ def _compile_templates_once() -> None:
     jinja2.Environment.compile = compile_once  # type: ignore[assignment]
 
 
-with contextlib.suppress(ImportError):  # the tests of what runs on hosts have no templates
+with contextlib.suppress(ImportError):  # the tests of host-side code may run without Jinja
     _compile_templates_once()
 
 settings.register_profile("repeatable", deadline=None, derandomize=True)
@@ -63,9 +63,10 @@ settings.load_profile(os.environ.get("HYPOTHESIS_PROFILE", "repeatable"))
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Run the tests in one process, also where ansible-test would start one for each, which takes twice as long.
+    """Run all tests in one process, and register the markers.
 
-    It has a configuration of its own, too, so markers are named here.
+    ansible-test would fork for each test, which takes twice as long. It also uses its own pytest configuration, so the
+    markers have to be registered here.
     """
     config.pluginmanager.unregister(name="ansible_forked")
     config.addinivalue_line("markers", "long: takes seconds, so that make quick leaves it out")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Specs of hosts for tests, and the errors in them and in settings of etcd."""
+"""Builds host specs for tests, and lists the validation errors of specs and etcd settings."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ BY_DNS: dict[str, t.Any] = {"bootstrap": "dns", "dns_domain": "example.com", "ad
 
 
 def spec(number: int = 1, **changes: t.Any) -> MemberSpec:
-    """A host with a machine of its own."""
+    """Return the spec of host ``number``, which has its own machine."""
     values = {
         **VARIABLES,
         "host": f"etcd{number}",
@@ -45,7 +45,7 @@ def spec(number: int = 1, **changes: t.Any) -> MemberSpec:
 
 
 def simultaneous(number: int, **changes: t.Any) -> MemberSpec:
-    """One of several hosts on one machine, each with everything of its own."""
+    """Return the spec of one of several hosts on a shared machine, with its own ports, service and directories."""
     values: dict[str, t.Any] = {
         "address": "10.0.0.1",
         "machine": "m",

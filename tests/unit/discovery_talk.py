@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A conversation with registries of the v2 protocol: recorded with real ones, and replayed in the unit tests."""
+"""Defines exchanges with v2 discovery services, which are recorded from real services and replayed in unit tests."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ Exchange = t.Dict[str, t.Any]
 
 
 class Replay:
-    """Answers as recorded, to the very requests that were recorded, in their order. See ``Http``."""
+    """An ``Http`` function that expects the recorded requests in order, and returns the recorded responses."""
 
     def __init__(self, name: str) -> None:
         self.left: list[Exchange] = json.loads((RECORDED / f"{name}.json").read_text())
@@ -41,12 +41,12 @@ class Replay:
 
 
 class Stored:
-    """A v2 API at URLs that begin with ``served``, and a service that creates tokens."""
+    """An in-memory v2 API for URLs that begin with ``served``, and a public service that creates tokens."""
 
     def __init__(self, served: str) -> None:
         self.served = served
         self.values: dict[str, str] = {}
-        self.refusal: tuple[int, str] | None = None  # the next answer
+        self.refusal: tuple[int, str] | None = None  # if set, the response to the next request
         self.tokens = 0
 
     def __call__(self, method: str, url: str, form: t.Mapping[str, str] | None = None) -> tuple[int, str]:
@@ -68,7 +68,7 @@ class Stored:
 
 
 class Talk(t.NamedTuple):
-    """The results in order: the observed tokens, or the error's class and text."""
+    """The results of an exchange, in order: observed tokens, changed flags, and each error's class and message."""
 
     observed: list[ObservedToken]
     changed: list[bool]
@@ -84,14 +84,14 @@ def _error(what: t.Callable[[], t.Any]) -> str:
 
 
 def register(http: Http, url: str, number: int, name: str) -> None:
-    """As a member does it."""
+    """Register a member under a discovery token, as etcd does."""
     form = {"value": f"{name}=http://192.0.2.{number}:2380,{name}=http://198.51.100.{number}:2380"}
     status = http("PUT", f"{url}/{IDS[number]}?prevExist=false", form)[0]
     assert status == 201
 
 
 def talk_v2(http: Http) -> Talk:
-    """The whole life of a token, with valid and invalid requests."""
+    """Create, use, resize and remove a token on a self-hosted service, with valid and invalid requests."""
     registry = V2Registry([REGISTRY], http)
     observed = [observe(registry, TOKEN)]
     made = [make(registry, TOKEN, size) for size in (3, 3, 2)]
@@ -119,7 +119,7 @@ def talk_v2(http: Http) -> Talk:
 
 
 def talk_public(http: Http) -> Talk:
-    """A discovery service's token, used and missed."""
+    """Create and use a token on a public service, and request tokens that do not exist."""
     registry = PublicRegistry([SERVICE], http)
     made = make(registry, "", 2)
     assert made.after is not None

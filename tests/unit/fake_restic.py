@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""restic, with repositories in memory."""
+"""Fakes restic with in-memory repositories."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Repository:
 
 
 class FakeRestic(OwnBackups):
-    """What a cluster has in the repository at a place. ``created``: this has made it."""
+    """A cluster's backups in the repository at ``place``. ``created`` says whether this object created it."""
 
     def __init__(self, repositories: dict[str, Repository], place: str, identity: Identity | None = None) -> None:
         super().__init__(identity or Identity(), "etcd", {"RESTIC_REPOSITORY": place})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A fake of systemd for services without data, and one of a host on which nothing may run a command."""
+"""Fakes systemd for stateless services, and provides a command runner that fails on any command."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
 
 
 class Host:
-    """systemd, its processes, time and files, as far as a service without data needs them.
+    """A fake of systemd, its processes, the clock and the files, as far as a stateless service needs them.
 
-    It stands for all that ``World`` holds. ``breaks`` holds words of units that crash at once, ``deaf`` of those that
-    never accept connections.
+    It implements every part of ``World``. A unit that contains a word in ``breaks`` crashes at once, and a unit that
+    contains a word in ``deaf`` never accepts connections.
     """
 
     name = "etcd-proxy"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster in memory with etcd's users and roles, as far as modules manage them."""
+"""Fakes a cluster with etcd's users and roles, as far as the modules manage them."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ from ansible_collections.quorum.etcd.tests.unit.fakes import Answer, FakeCluster
 
 @dataclasses.dataclass
 class FakeUser:
-    """Without a password, it logs in by a certificate."""
+    """An etcd user. A user without a password logs in with a certificate."""
 
     password: str | None
     roles: list[str] = dataclasses.field(default_factory=list)
 
 
 class ClusterWithUsers(FakeCluster):
-    """``accounts`` are there whether authentication is on or not. ``after_call`` is run after each change."""
+    """A cluster whose ``accounts`` exist even if authentication is off. ``after_call`` runs after each change."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -41,7 +41,7 @@ class ClusterWithUsers(FakeCluster):
         self.users = {name: user.password or "" for name, user in self.accounts.items()} if on else {}
 
     def connect_as(self, endpoint: str, login: Connection, **_options: t.Any) -> Client:
-        """Stands for ``connect``."""
+        """Return a client that logs in with ``login``. Replaces ``connect``."""
         return Client(_Transport(self, endpoint, login))
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster in memory that answers like etcd's gateway, as far as the client uses it."""
+"""Fakes a cluster that responds like etcd's HTTP gateway, as far as the client uses the gateway."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Request = t.Mapping[str, t.Any]
 
 
 class FakeTime:
-    """The module ``time``, where only sleeping takes any; ``then`` is what happens meanwhile."""
+    """A fake of the module ``time`` in which only ``sleep`` advances the clock. ``then`` runs after each sleep."""
 
     def __init__(self, then: t.Callable[[], object] = bool) -> None:
         self.now, self._then = 0.0, then
@@ -46,15 +46,15 @@ class HeldLock:
         self.release()
 
     def renew(self) -> None:
-        """It stays held."""
+        """Do nothing, because the lock never expires."""
 
     def release(self) -> None:
-        """Nobody else waits for it."""
+        """Do nothing, because no other run waits for the lock."""
 
 
 @dataclasses.dataclass
 class FakeMember:
-    """A member and its server. ``up`` is the process; ``published`` says that it has started at least once."""
+    """A member and its server. ``up`` means that the process runs, and ``published`` that it has ever started."""
 
     id: int
     name: str
@@ -74,7 +74,7 @@ class FakeMember:
         return f"http://{self.name}.example:2379"
 
     def to_json(self) -> Answer:
-        """Omit zero and empty values, like the gateway."""
+        """Return the member list entry, without zero and empty values, as the gateway does."""
         entry: Answer = {
             "ID": str(self.id),
             "name": self.name if self.published else "",
@@ -86,12 +86,15 @@ class FakeMember:
 
 
 class FakeCluster:
-    """Members ``n1`` … with IDs 0xa1 …; the first one leads. Change its attributes at will.
+    """A cluster with the members ``n1``, ``n2``, … and the IDs 0xa1, 0xa2, …, led by ``n1``.
 
-    ``users`` maps names to passwords; ``{}`` while users are switched off. All users may do everything.
-    ``asked`` records ``(member name, rpc or path)``. ``now`` is a clock of the test's own: until ``settles`` a member
-    is not added, as for 5 s after servers have started. Answers to the calls in ``loses`` get lost, once for each time
-    they are named, though what was asked for is done; those in ``hangs`` are not even heard.
+    Tests may change any attribute:
+
+    * ``users`` maps names to passwords, and is empty while authentication is off. All users have all permissions.
+    * ``asked`` records each request as ``(member name, RPC or path)``.
+    * ``now`` is the test's clock. No member can be added before ``settles``, as in the first 5 s after servers start.
+    * An RPC in ``loses`` is executed, but its response is lost. An RPC in ``hangs`` times out without being executed.
+      Each entry applies to one call.
     """
 
     def __init__(self, size: int = 3, *, cluster_id: int = 0xC1) -> None:
@@ -125,7 +128,7 @@ class FakeCluster:
         self.now += seconds
 
     def start(self, name: str) -> None:
-        """A member's server starts and publishes itself."""
+        """Mark a member's server as running and published."""
         self.members[name].up = self.members[name].published = True
 
     def transport(self, name: str, *, user: str = "", password: str = "") -> FakeTransport:
@@ -135,7 +138,7 @@ class FakeCluster:
         return Client(self.transport(name, user=user, password=password))
 
     def connect(self, endpoint: str, *, user: str = "", password: str = "") -> Client:
-        """A client factory for code under test. Unknown endpoints are unreachable."""
+        """Return a client for an endpoint, as a factory for the code under test. Unknown endpoints are down."""
         return Client(FakeTransport(self, endpoint, user=user, password=password))
 
 
@@ -243,7 +246,7 @@ class FakeTransport:
         return self._listed()
 
     def _member_add(self, member: FakeMember, request: Request) -> Answer:
-        """With etcd's strict-reconfig-check, as of 3.5.30 and 3.6.11: a quorum of the new size must be connected."""
+        """Add a member if a quorum of the new size is connected (strict-reconfig-check of 3.5.30 and 3.6.11)."""
         members = self._cluster.members
         urls = tuple(request["peerURLs"])
         learner = bool(request.get("isLearner"))
@@ -265,7 +268,7 @@ class FakeTransport:
         return {"member": members[name].to_json(), **self._listed()}
 
     def _member_remove(self, member: FakeMember, request: Request) -> Answer:
-        """With etcd's strict-reconfig-check."""
+        """Remove a member, with etcd's strict-reconfig-check."""
         going = self._find("Cluster/MemberRemove", request["ID"])
         members = self._cluster.members
         others = [known for known in members.values() if not known.is_learner and known is not going]
@@ -365,7 +368,7 @@ class FakeTransport:
         return sorted(key for key in self._cluster.keys if key >= start and (end == b"\0" or key < end))
 
     def _range(self, member: FakeMember, request: Request) -> Answer:
-        """Of the present revision, whichever is requested."""
+        """Return the selected keys at the current revision, regardless of the requested revision."""
         selected = self._selected(request)
         found = selected[: int(request.get("limit", 0)) or None]
         entries = []

@@ -110,7 +110,7 @@ class Etcd:
 
 @dataclasses.dataclass
 class Machine:
-    """A host with a member's data. Hosts on the same ``network`` reach each other."""
+    """A host with a member's data. Hosts on the same ``network`` can reach each other."""
 
     name: str
     cluster: Etcd
@@ -127,7 +127,7 @@ def url_of(name: str) -> str:
 
 
 class Fencing:
-    """The decisions of the collection. A test can replace them."""
+    """The collection's fencing decisions, which a test can override."""
 
     @staticmethod
     def make_context(environment: t.Mapping[str, str]) -> ssl.SSLContext:
@@ -156,7 +156,7 @@ class Fencing:
 
 
 class World:
-    """``old`` is the cluster in the lost data center, and ``new`` is the cluster that has taken over."""
+    """Two simulated clusters: ``old`` is in the lost data center, and ``new`` resulted from the failover."""
 
     def __init__(self, chance: random.Random, pki: Pki, product: Fencing) -> None:
         self.chance, self.pki, self.product = chance, pki, product
@@ -185,7 +185,7 @@ class World:
         return machine.is_running and sum(other.is_running for other in near) >= quorum(len(voters))
 
     def serves(self, cluster: Etcd) -> bool:
-        """Return whether a cluster accepts writes on the network of the cluster that has taken over."""
+        """Return whether a cluster accepts writes on the network of the new cluster."""
         return any(self.has_quorum(machine) and not machine.network for machine in self.machines_of(cluster))
 
     def ask(self, machine: Machine, peer: fencing.Peer) -> fencing.Answer:
@@ -211,7 +211,7 @@ class World:
         machine.is_running = not (observed.stop or observed.doubt)
 
     def watch(self) -> None:
-        """Let the watchers of both data centers check once, in any order."""
+        """Run the fencing check once on each running member of both data centers, in random order."""
         machines = [*self.machines_of(self.old), *self.machines_of(self.new)]
         for machine in self.chance.sample(machines, len(machines)):
             machine.is_running = machine.is_running and not self.product.check(self, machine, is_running=True).stop
@@ -230,7 +230,10 @@ class World:
     # --- runs of quorum.etcd.site for the data center that has taken over, which may be killed ---
 
     def run(self, remove: t.Collection[str] = ()) -> tuple[FenceRecord, list[str]]:
-        """Plan, and write the record to the members that the run gets to. Return the record and the lost members."""
+        """Simulate a run that may be killed before it has written the fence record to all members.
+
+        Return the record and the names of the lost members.
+        """
         machines = self.machines_of(self.new)
         record = planning.merge_records(map(self.observe, machines), self.new.id, remove)
         lost = self.product.find_lost(record, self.new.listing)
@@ -254,14 +257,14 @@ class World:
             del self.new.members[name], self.machines[name]
 
     def replace(self) -> None:
-        """A member loses its disk, and joins again at the same address."""
+        """Make a member lose its disk and join again at the same address."""
         if len(self.new.members) >= 3:
             machine = self.chance.choice(self.machines_of(self.new))
             machine.record = FenceRecord()
             self.join(machine.name)
 
     def rotate_ca(self) -> None:
-        """The collection keeps the previous CA for lost members. An operator may not."""
+        """Rotate the new cluster's CA. Only a managed CA keeps the previous CA trusted for lost members."""
         lost = self.run()[1]
         if self.credentials is not None:
             keeps = self.kind == MANAGED and lost
@@ -286,7 +289,7 @@ class World:
             machine.resolves_names = False
 
     def reuse_machines(self) -> None:
-        """Some lost hosts get an unrelated cluster with the same member names, and perhaps the same CA."""
+        """Give some lost hosts an unrelated cluster with the same member names, and possibly the same CA."""
         lost = [machine.name for machine in self.machines_of(self.old)]
         names = self.chance.sample(lost, self.chance.randint(0, len(lost)))
         # One ID in 4,096 looks related by chance. With the coarse step, it would be one in four.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All calls of etcd that the collection uses, with their paths in the HTTP gateway."""
+"""Lists the etcd RPCs that the collection uses, with their paths in the HTTP gateway."""
 
 from __future__ import annotations
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Machines whose data may be where no server looks, and servers that modules can ask.
+"""Simulates machines whose data may be hidden from their servers, and servers that modules can query.
 
-etcd is that of ``simulation``. Around it is what the modules read on a host.
+The module ``simulation`` provides etcd. This module adds what the collection's modules read on a host.
 """
 
 from __future__ import annotations
@@ -45,11 +45,16 @@ SEGMENT, DATABASE = "member/wal/0000000000000000-0000000000000000.wal", "member/
 
 
 class Machines(simulation.World):
-    """Machines whose data may be where no server looks. Their directories are in ``root``, with empty files for data.
+    """Machines whose data may be unmounted, moved or unreadable.
 
-    ``elsewhere`` has such data by host, with its directory, which is empty while its disk is not mounted. ``silent``
-    are hosts whose servers do not answer, though they run, and ``nameless`` those whose data cannot be read.
-    ``data_dir`` is that of the inventory, and ``backups`` are the snapshots on each host, the newest last.
+    Their directories are below ``root``, where empty files represent the data.
+
+    * ``elsewhere`` maps a host to the directory and content of its hidden data. The directory is an empty string while
+      the disk is not mounted.
+    * ``silent`` are the hosts whose servers run but do not respond.
+    * ``nameless`` are the hosts whose data cannot be read.
+    * ``data_dir`` is the data directory in the inventory.
+    * ``backups`` are the snapshots on each host, oldest first.
     """
 
     def __init__(self, root: Path, numbers: t.Sequence[int], chance: random.Random) -> None:
@@ -67,7 +72,7 @@ class Machines(simulation.World):
         return f"{self.root}/{host.name}/{data_dir or self.data_dir}"
 
     def _verify(self, leader: Host) -> None:
-        """As for one cluster: there may be several here."""
+        """Verify only the acknowledged writes of the leader's cluster, because there may be several clusters."""
         everything = self.acknowledged
         self.acknowledged = [one for one in everything if leader.data and one.cluster == leader.data.cluster]
         try:
@@ -89,7 +94,7 @@ class Machines(simulation.World):
         return self.elsewhere.get(host, ("mounted", None))[0] == ""
 
     def reinstall(self, host: Host) -> None:
-        """A new machine with the former disk for data, which is not mounted yet."""
+        """Replace a host with a new machine that has the previous data disk, not yet mounted."""
         self.unmount(host)
         self.hosts[self.hosts.index(host)] = Host(host.number)
 
@@ -99,7 +104,7 @@ class Machines(simulation.World):
             self.elsewhere[host.name], host.data = (self.path(host, MOVED), host.data), None
 
     def go_on_with_moved_data(self) -> None:
-        """As the modules do with data that a person has moved to the directory of the inventory."""
+        """Use data that an operator has moved to the inventory's data directory, as the modules do."""
         for host in self.hosts:
             if host.data is None and self.elsewhere.get(host.name, ("", None))[0] == self.path(host):
                 host.data = self.elsewhere.pop(host.name)[1]
@@ -128,7 +133,7 @@ class Machines(simulation.World):
         )
 
     def backups_on(self, host: Host) -> tuple[ObservedBackup, ...]:
-        """The newest snapshot of each cluster."""
+        """Return the newest snapshot of each cluster on a host."""
         by_cluster: dict[str, list[Snapshot]] = {}
         for taken in reversed(self.backups.get(host.name, ())):
             by_cluster.setdefault(taken.cluster_id, []).append(taken)
@@ -141,7 +146,7 @@ class Machines(simulation.World):
         )
 
     def data_of(self, host: Host, observed: ObservedHost) -> ObservedData:
-        """What the product finds where it looks."""
+        """Return the collection's observation of a host's data, which may miss hidden data."""
         if host.name not in self.elsewhere and host.name not in self.nameless:
             path = (host.environment or {}).get("ETCD_DATA_DIR", self.path(host))
             return dataclasses.replace(observed.data, path=path, wal_path=f"{path}/member/wal")
@@ -178,7 +183,7 @@ def write_or_remove(path: Path, *, there: bool) -> None:
 
 
 class Server:
-    """What a module asks of a server."""
+    """A fake client that answers a module's requests from the state of the simulated server."""
 
     def __init__(self, machines: Machines, url: str) -> None:
         self.machines, self.endpoint = machines, url

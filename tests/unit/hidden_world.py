@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two clusters with disks, backups and directories on the controller, of which runs see only a part.
+"""Simulates two clusters with disks, backups and controller directories, parts of which are hidden from runs.
 
-etcd is that of ``simulation``. Around it are the things that decide what a run does: mounts, repositories, ``.etcd``
-beside an inventory. Any of them can be hidden. Each event calls the functions with which the product decides, and then
-the outcome is held against the whole world.
+The module ``simulation`` provides etcd. This module adds the other things that affect a run: mounts, restic
+repositories, and the directory ``.etcd`` next to an inventory. Any of these can be hidden. Each event calls the
+collection's decision functions, and the outcome is then checked against the complete state.
 
-After each event an hour passes: timers store backups, clients write, and somebody looks at the status.
+After each event, an hour passes: timers store backups, clients write, and an operator checks the status.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ HOUR = 3600.0
 
 
 class Site:
-    """An inventory with its machines, and its directory on the controller. ``key`` is that of its authority."""
+    """An inventory with its machines and its directory on the controller. ``key`` is the private key of its CA."""
 
     def __init__(self, directory: Path, numbers: t.Sequence[int], first: int, chance: random.Random) -> None:
         self.directory = directory
@@ -110,9 +110,9 @@ class Site:
 
 
 class HiddenWorld:
-    """``play`` takes a history of events, each with a kind, a host and a parameter.
+    """A production and a staging cluster, on which ``play`` applies events that have a kind, a host and a parameter.
 
-    ``broken`` are the rules that were broken, and how. ``decisions`` counts what runs came to.
+    ``broken`` maps each violated rule to a description of the violation. ``decisions`` counts the outcomes of runs.
     """
 
     def __init__(self, directory: Path, seed: int) -> None:
@@ -148,11 +148,11 @@ class HiddenWorld:
     # --- what users do ---
 
     def _site(self, _host: Host, much: int) -> None:
-        """Some runs are killed, and some may replace members that have lost their data."""
+        """Run the playbook site. Some runs are killed, and some may replace members that have lost their data."""
         self._run(self.production, None if much % 3 else much, replace_lost=not much % 4)
 
     def _slices(self, _host: Host, _much: int) -> None:
-        """A job for each host, which does not know of the others."""
+        """Run a separate job for each host, with an inventory that lacks the other hosts."""
         everyone = self.production.wanted
         for number in everyone:
             self.production.wanted = [number]
@@ -164,13 +164,13 @@ class HiddenWorld:
         self._run(self.production)
 
     def _copy(self, _host: Host, _much: int) -> None:
-        """The directory of production is copied to begin staging."""
+        """Copy the production directory to start staging, and run the playbook there."""
         if not self.staging.directory.exists():
             shutil.copytree(self.production.directory, self.staging.directory)
         self._run(self.staging)
 
     def _move_data(self, _host: Host, much: int) -> None:
-        """By hand, on one machine or on all, and then in the inventory."""
+        """Move the data manually on one machine or on all, update the inventory, and run the playbook."""
         machines = self.production.machines
         if machines.data_dir == DATA:
             for host in [_host] if much % 2 else machines.hosts:
@@ -179,7 +179,7 @@ class HiddenWorld:
             self._run(self.production)
 
     def _move_repository(self, host: Host, much: int) -> None:
-        """Every second time the inventory gets the new place with a slip, and often a new host as well."""
+        """Move the restic repository. Half of the time the new path is mistyped, and often a host is added."""
         if self.place in self.repositories:
             self.repositories["/backup/etcd-prod"] = self.repositories.pop(self.place)
             self.place = "/backup/etcd-prd" if much % 2 else "/backup/etcd-prod"
@@ -187,7 +187,7 @@ class HiddenWorld:
                 self._grow(host, much)
 
     def _lose_machines(self, _host: Host, much: int) -> None:
-        """All machines are new. Every second time somebody runs the usual playbook first."""
+        """Replace all machines with empty machines. Half of the time, run the playbook site afterwards."""
         machines = self.production.machines
         machines.hosts = [Host(host.number) for host in machines.hosts]
         machines.elsewhere.clear()
@@ -199,14 +199,14 @@ class HiddenWorld:
             self._run(self.production)
 
     def _reinstall(self, host: Host, much: int) -> None:
-        """One machine or all have a new system, and their former disks for data."""
+        """Reinstall one machine or all, keep their data disks unmounted, and run the playbook."""
         machines = self.production.machines
         for each in [host] if much % 2 else list(machines.hosts):
             machines.reinstall(each)
         self._run(self.production)
 
     def _operate(self, _host: Host, much: int) -> None:
-        """With a whole cluster, as it runs."""
+        """Plan a backup, usage report, destruction or restore, and check that it affects only one cluster."""
         site = self.production
         operation = (BACKUP, USAGE, DESTROY, RESTORE)[much % 4]
         source = Source("controller", "a snapshot", "/etcd.db", time=site.machines.clock, revision=1)
@@ -228,7 +228,7 @@ class HiddenWorld:
         self._run(self.production)
 
     def _reboot(self, host: Host, much: int) -> None:
-        """Every second time, the disk does not come back."""
+        """Reboot a host. Half of the time, its data disk is not mounted afterwards."""
         machines = self.production.machines
         was_healthy = machines.healthy(host)
         desired = next(one for one in self.production.desired() if one.host == host.name)
@@ -256,7 +256,7 @@ class HiddenWorld:
             self._break("left down", f"{host.name} is down after its reboot")
 
     def _restore_latest(self, _host: Host, _much: int) -> None:
-        """From the hosts."""
+        """Select the newest backup on the hosts, and check that no other cluster's backup is ignored."""
         site = self.production
         observed = site.reachable()
         if not observed:
@@ -273,7 +273,7 @@ class HiddenWorld:
             self._break("restored another", f"{source} is restored, and the keys of {unnamed} are not")
 
     def _restore(self, _host: Host, _much: int) -> None:
-        """From the repository."""
+        """Fetch a backup from the repository, and check that no other cluster's backup is silently ignored."""
         site = self.production
         observed = site.reachable()
         if not observed:
@@ -311,7 +311,7 @@ class HiddenWorld:
         hide[much % len(hide)]()
 
     def _hide_directory(self) -> None:
-        """As in a fresh clone of a repository that leaves it out."""
+        """Hide the directory ``.etcd``, as in a fresh clone of a git repository that ignores it."""
         kept, hidden = self.production.directory / ".etcd", self.directory / "hidden"
         if kept.exists() and not hidden.exists():
             kept.rename(hidden)
@@ -362,14 +362,14 @@ class HiddenWorld:
             self._break("success", f"{made.kind}, and {', '.join(down)} is down")
 
     def _verify_losses(self, site: Site, refusal: Refused) -> None:
-        """What is called lost is not in the directory of the inventory."""
+        """Check that no data that a refusal reports as lost is in the inventory's data directory."""
         for host in refusals_by_code(refusal).get("member-data-lost", ()):
             there = site.machines.elsewhere.get(host, ("", None))[0]
             if there.endswith(site.machines.data_dir):
                 self._break("called lost", f"{host} has its data in {there}")
 
     def _verify_seen(self, site: Site, made: Plan) -> None:
-        """Plan again with everything in sight."""
+        """Check that a bootstrap would not be refused if nothing were hidden."""
         if made.kind not in ("bootstrap", "resume") or not site.machines.hides:
             return
         everything = copy.deepcopy(site.machines)
@@ -380,7 +380,7 @@ class HiddenWorld:
             self._break("refused when seen", f"{made.kind}, but {refusals_by_code(refusal)}")
 
     def _use_directory(self, site: Site, cluster: NamedCluster) -> None:
-        """Find the cluster's directory, and the authority in it, or make one."""
+        """Find or create the cluster's TLS directory and CA, and check that no CA is silently shared."""
         path = str(site.directory / ".etcd/pki/etcd")
 
         def accepts(directory: str) -> bool:
@@ -415,7 +415,7 @@ class HiddenWorld:
         self._look()
 
     def _back_up(self, host: Host, data: Data) -> None:
-        """What the timer does."""
+        """Store a snapshot on the host and in the repository, as the backup timer does."""
         directory = self.directory / host.name
         directory.mkdir(exist_ok=True)
         machines, cluster = self.production.machines, data.cluster
@@ -441,7 +441,7 @@ class HiddenWorld:
         self.stored_in.setdefault(cluster, self.place)
 
     def _look(self) -> None:
-        """Look at the status."""
+        """Check that the status table names every cluster that responds."""
         site = self.production
         observed = site.reachable()
         names = {desired.host: desired.name for desired in site.desired()}
@@ -456,7 +456,7 @@ class HiddenWorld:
 
 
 class Keys:
-    """etcdctl of a member; ``None`` if that does not answer."""
+    """A fake etcdctl for a member's keys. ``keys`` is ``None`` if the member does not respond."""
 
     def __init__(self, keys: dict[str, str] | None) -> None:
         self.keys = keys

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The arguments of modules that tests run.
+"""Passes arguments to the modules that tests run.
 
-A module that imports anything of the controller has no warnings in its result. Therefore this file does not.
+This file imports no controller code, because such an import would remove the warnings from a module's result.
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ SEPARATE_CLIENT = "separate-client"
 """Members have one certificate as a server, and another certificate as a client."""
 KINDS = (PLAIN, INTERMEDIATE, SEPARATE_CLIENT)
 
-# The first and last day of a certificate, from today.
+# The first and last day of a certificate's validity, in days from today.
 VALID, EXPIRED, NOT_YET_VALID = (-1, 365), (-30, -1), (1, 365)
 
 _SERVER, _CLIENT = ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A stand-in for the restic program that keeps entries as plain directories, so that a call takes no time."""
+"""Replaces the restic binary with a fast fake that stores entries as plain directories."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ ENVIRONMENT = {"RESTIC_REPOSITORY": "plain"}
 
 
 class PlainRestic:
-    """Replaces restic in all instances of ``Restic``. ``calls`` has the subcommands that were run.
+    """A fake that replaces restic in all instances of ``Restic``.
 
-    ``clock`` gives new entries their time. Unless ``removes`` is set, ``forget`` succeeds without removing anything.
+    ``calls`` records the subcommands that were run. ``clock`` provides the time of new entries. If ``removes`` is
+    false, ``forget`` succeeds without removing anything.
     """
 
     def __init__(self, directory: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -71,7 +72,7 @@ class PlainRestic:
         self.entries.append({**entry, "excludes": options["--exclude"], "time": stored_at})
 
     def as_released(self) -> None:
-        """Remove what only this version stores with an entry."""
+        """Remove the excludes and timeline tags, which earlier versions of the collection did not store."""
         for entry in self.entries:
             del entry["excludes"]
             entry["tags"] = [tag for tag in entry["tags"] if not tag.startswith("timeline=")]

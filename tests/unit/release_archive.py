@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Archives of releases for tests, with text instead of programs."""
+"""Builds release archives for tests, with short text files instead of binaries."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ TOP = "etcd-v3.6.16-linux-amd64"
 
 
 def program(name: str, version: str) -> bytes:
-    """What stands for a program: the fake ``run`` says what is in it."""
+    """Return the content of a fake binary. The fake ``run`` returns this content as the binary's output."""
     return f"{name} Version: {version}\n".encode()
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The remedies that code prints, and how a test follows them."""
+"""Finds the remedies that the code prints, and checks that tests follow each remedy."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ Attempt = t.Callable[[], t.Any]
 
 
 def printed_by(attempt: Attempt) -> str | None:
-    """The remedy with which it fails: an exception, a module's result or errors of variables. None if it succeeds."""
+    """Run an attempt, and return the remedy with which it fails, or ``None`` if it succeeds.
+
+    The remedy may come from an exception, a failed module result or a list of validation errors.
+    """
     try:
         result = attempt()
     except QuorumError as error:
@@ -33,10 +36,11 @@ def printed_by(attempt: Attempt) -> str | None:
 
 
 def tried(file: str, remedy: str, attempt: Attempt, *ways: Attempt) -> None:
-    """``attempt`` fails with this remedy of a file below ``plugins``, such as ``modules/kv.py``.
+    """Assert that ``attempt`` fails with ``remedy``, and that each of ``ways`` succeeds.
 
-    Each of ``ways`` follows it as it is printed, and attempts the same again. A remedy with several ways out, as in "do
-    this, or that", has one for each. ``file`` and ``remedy`` are literals, as ``followed`` reads them.
+    Each way follows the remedy as printed, and then repeats the attempt. A remedy that offers alternatives needs one
+    way for each alternative. ``file`` is the path below ``plugins`` that has the remedy, such as ``modules/kv.py``.
+    ``file`` and ``remedy`` must be literals, because ``followed`` reads them from the test's source.
     """
     assert Path(ROOT, "plugins", file).is_file()
     first = printed_by(attempt)
@@ -48,7 +52,7 @@ def tried(file: str, remedy: str, attempt: Attempt, *ways: Attempt) -> None:
 
 
 class Remedy(t.NamedTuple):
-    """A remedy as the code has it, with ``_ANY`` for what is only known when it runs."""
+    """A remedy as written in the code, with ``_ANY`` for the parts that are only known at run time."""
 
     file: str
     text: str
@@ -61,7 +65,7 @@ class Remedy(t.NamedTuple):
 
 
 class _Texts:
-    """The texts that expressions of a file can have."""
+    """A static evaluator for the strings that the expressions in a file can produce."""
 
     def __init__(self, tree: ast.Module, names: t.Mapping[str, t.Any]) -> None:
         self._names = names
@@ -92,20 +96,20 @@ class _Texts:
         return {_ANY}
 
     def _returned(self, function: ast.expr, arguments: t.Sequence[ast.expr]) -> set[str]:
-        """What a function of the same file returns, or the values of a table."""
+        """Return the strings that a call can produce: a local function's results, or a dictionary's values."""
         if isinstance(function, ast.Attribute) and function.attr == "get":
             table = self._names.get(getattr(function.value, "id", ""))
             return {*table.values(), *self.of(arguments[-1])} if isinstance(table, dict) else {_ANY}
         return {text for value in self.given_by(function) for text in self.of(value)} or {_ANY}
 
     def given_by(self, function: ast.expr) -> list[ast.expr]:
-        """What a function of the same file returns or yields."""
+        """Return the expressions that a function in the same file returns or yields."""
         bodies = [self.functions[name] for name in self._called(function) if name in self.functions]
         nodes = [node for body in bodies for node in ast.walk(body)]
         return [node.value for node in nodes if isinstance(node, (ast.Return, ast.Yield)) and node.value]
 
     def _called(self, function: ast.expr) -> set[str]:
-        """The names of the functions that are called by a name, or by a table of them, maybe with ``get``."""
+        """Return the names of the functions that a call can reach, directly or through a dictionary of functions."""
         if isinstance(function, ast.Subscript):
             return self._functions_in(function.value)
         if isinstance(function, ast.Call) and isinstance(function.func, ast.Attribute):
@@ -117,7 +121,7 @@ class _Texts:
         return {getattr(value, "__name__", "") for value in values}
 
     def rows(self, node: ast.expr, seen: frozenset[str] = frozenset()) -> list[ast.Tuple]:
-        """The tuples that an expression can be, or that it lists."""
+        """Return the tuples that an expression can evaluate to or contain."""
         if isinstance(node, (ast.Tuple, ast.List)):
             listed = [
                 row for element in node.elts for row in self.rows(element, seen) if isinstance(element, ast.Tuple)
@@ -135,7 +139,7 @@ class _Texts:
         return [row for part in parts for row in self.rows(part, seen)]
 
     def column(self, node: ast.expr, place: int) -> list[ast.expr]:
-        """What these tuples have at a place."""
+        """Return the element at index ``place`` of each tuple in ``rows(node)``."""
         return [row.elts[place] for row in self.rows(node) if place < len(row.elts)]
 
     def _joined(self, parts: t.Sequence[ast.expr]) -> set[str]:
@@ -146,14 +150,14 @@ class _Texts:
 
 
 def _places(names: t.Mapping[str, t.Any], functions: t.Mapping[str, ast.FunctionDef]) -> dict[str, int]:
-    """Where the classes and functions that a file has or imports take a remedy without its name."""
+    """Return the position of the parameter ``remedy`` for each class or function that a file defines or imports."""
     fields = {name: [argument.arg for argument in body.args.args] for name, body in functions.items()}
     fields.update((name, list(getattr(value, "__annotations__", ()))) for name, value in names.items())
     return {name: parameters.index("remedy") for name, parameters in fields.items() if "remedy" in parameters}
 
 
 def _remedies_of(node: ast.AST, places: t.Mapping[str, int], texts: _Texts) -> list[ast.expr]:
-    """The remedies that a call, an assignment or a loop has."""
+    """Return the expressions that a call, an assignment or a loop uses as a remedy."""
     if isinstance(node, ast.Call):
         named = [one.value for one in node.keywords if one.arg == "remedy"]
         place = places.get(getattr(node.func, "id", ""))
@@ -172,7 +176,10 @@ def _remedies_of(node: ast.AST, places: t.Mapping[str, int], texts: _Texts) -> l
 
 
 def printed() -> collections.Counter[Remedy]:
-    """How often files have each remedy. One that is only passed on has no text, and counts where it is made."""
+    """Count the occurrences of each remedy in ``plugins``.
+
+    A remedy that is passed on counts only where it is created.
+    """
     remedies: collections.Counter[Remedy] = collections.Counter()
     for path in sorted((ROOT / "plugins").rglob("*.py")):
         file = str(path.relative_to(ROOT / "plugins"))
@@ -185,7 +192,7 @@ def printed() -> collections.Counter[Remedy]:
 
 
 def texts_in(source: str, names: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """The remedies in the text of a module that has these names."""
+    """Yield the remedies in the source of a module whose global variables are ``names``."""
     tree = ast.parse(source)
     texts = _Texts(tree, names)
     places = _places(names, texts.functions)
@@ -195,10 +202,10 @@ def texts_in(source: str, names: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def followed() -> collections.Counter[tuple[str, str]]:
-    """How often tests call ``tried`` with each file and remedy.
+    """Count how often tests call ``tried`` with each file and remedy.
 
-    The ``ways`` of the tables in ``test_remedies.py`` count, too, where their words are a whole remedy. They are for
-    all files of the folder that the table tests.
+    The ``ways`` in the tables of each ``test_remedies.py`` also count if their key is a whole remedy. They apply to all
+    files in the directory that the table tests.
     """
     calls: collections.Counter[tuple[str, str]] = collections.Counter()
     for path in (ROOT / "tests/unit").rglob("test_*.py"):
@@ -220,7 +227,7 @@ def followed() -> collections.Counter[tuple[str, str]]:
 
 
 def not_followed() -> list[str]:
-    """The remedies that fewer tests follow than places print them."""
+    """Return the remedies that are printed in more places than there are tests that follow them."""
     calls = followed()
     left = []
     for remedy, count in printed().items():

@@ -29,7 +29,7 @@ def _file(path: Path) -> t.Any:
 
 
 def variables(role: str, **given: t.Any) -> dict[str, t.Any]:
-    """The role's variables, with ``given`` ones in addition to its defaults."""
+    """Return a role's defaults and variables, overridden by ``given``."""
     known: dict[str, t.Any] = {**OMIT, "role_path": str(ROOT / "roles" / role), "inventory_hostname": "etcd1"}
     for name in ("defaults", "vars"):
         known.update(_file(ROOT / "roles" / role / name / "main.yml"))
@@ -37,13 +37,13 @@ def variables(role: str, **given: t.Any) -> dict[str, t.Any]:
 
 
 def value_of(role: str, variable: str, **given: t.Any) -> t.Any:
-    """The value of a role's variable."""
+    """Evaluate a role's variable."""
     known = variables(role, **given)
     return Templar(DataLoader(), known).template(known[variable])
 
 
 def rendered(role: str, template: str, **given: t.Any) -> list[str]:
-    """The lines of a template of a role."""
+    """Render a role's template, and return its lines."""
     known = variables(role, **given)
     loader = DataLoader()
     loader.set_basedir(known["role_path"])
@@ -52,7 +52,7 @@ def rendered(role: str, template: str, **given: t.Any) -> list[str]:
 
 
 def member_spec(**given: t.Any) -> MemberSpec:
-    """The spec that follows from the variables of the role ``etcd`` on a host with Debian."""
+    """Return the spec that the variables of the role ``etcd`` produce on a Debian host."""
     host = {
         "inventory_hostname": "a",
         "etcd_address": "192.0.2.1",
@@ -68,12 +68,12 @@ def member_spec(**given: t.Any) -> MemberSpec:
 
 
 def plan_of(**given: t.Any) -> dict[str, t.Any]:
-    """What a plan has of the variables of a host."""
+    """Return a minimal host plan that contains only the encoded spec for the given variables."""
     return {"spec": encode(member_spec(**given))}
 
 
 def observation_of(**given: t.Any) -> dict[str, t.Any]:
-    """What a host is observed with."""
+    """Return the ``server_info`` options with which a host with the given variables is observed."""
     known = variables("etcd", **given)
     fields = spec_of(
         TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16", NEEDED
@@ -82,7 +82,7 @@ def observation_of(**given: t.Any) -> dict[str, t.Any]:
 
 
 def options_of(role: str, file: str, name: str, **given: t.Any) -> dict[str, t.Any]:
-    """What a task's module is called with, or by default in a block, as Ansible evaluates it."""
+    """Evaluate the module options of the task ``name``, or its ``module_defaults`` if it has any."""
     tasks = _file(ROOT / "roles" / role / "tasks" / file)
     task = next(task for task in tasks if task["name"] == name)
     calls = task.get("module_defaults", task)

@@ -2,19 +2,24 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Clusters of etcd that exist in memory only, and runs that carry out plans on them.
+"""Simulates etcd clusters in memory, and runs that execute plans on them.
 
-What etcd does by itself is as in etcd: IDs out of peer URLs and token, a log that begins with one entry for each
-member, elections that only a log as long as a majority's can win, writes that are acknowledged once a majority has
-them, a first start that asks peers whether it happened before, a guard that makes an empty member exit. So is what it
-makes of its membership: one learner at a time unless members allow more, no change that a majority is not connected
-for, a removed member that exits, a learner that panics when it comes back empty. So are its versions: the cluster's
-rises once all members run a newer one, and falls by a downgrade; older servers exit, and 3.7 must not find what 3.5
-wrote. Where etcd leaves something to chance, so does this: who leads, and who lags. A member that listens elsewhere
-than it is listed counts as down, though etcd might still reach it.
+The simulation follows etcd in these respects:
 
-A run observes, plans, and carries the plan out by effects (a file written, a process started). It can be killed
-before any of them. ``Broken`` is raised when a run does what no run may do.
+* Bootstrap: IDs derive from the peer URLs and the token, and the Raft log begins with one entry for each member. A
+  member's first start asks its peers whether it has started before. The re-bootstrap guard makes an empty member exit.
+* Raft: a member only wins an election if its log is as current as the logs of a majority, and a write is acknowledged
+  once a majority has it.
+* Membership: there is one learner at a time unless the members allow more, and a change needs a connected majority. A
+  removed member exits, and a learner that returns without data panics.
+* Versions: the cluster version rises once all members run a newer version, and falls with a downgrade. Servers older
+  than the cluster version exit, and 3.7 must not find log entries that 3.5 wrote.
+
+Which member leads and which members lag is random. A member that listens at another address than its listed address
+counts as down, although etcd might still reach it.
+
+A run observes, plans, and executes the plan as a series of effects, such as writing a file or starting a process. The
+run can be killed before any effect. ``Broken`` is raised if a run violates a guarantee.
 """
 
 from __future__ import annotations
@@ -82,7 +87,7 @@ class Failed(Exception):
 
 
 def refusals_by_code(error: Refused) -> dict[str, list[str]]:
-    """The subjects of a plan's refusals, by code: sentences may change."""
+    """Return the subjects of a plan's refusals by code, so that tests do not depend on the wording."""
     found: dict[str, list[str]] = {}
     for refusal in error.details["refusals"]:
         found.setdefault(refusal["code"], []).append(refusal["subject"])
@@ -101,12 +106,12 @@ def peer_url(number: int) -> str:
 
 
 def other_url(number: int) -> str:
-    """An alternative peer URL for the host."""
+    """Return an alternative peer URL for the host."""
     return f"http://10.0.1.{number}:2380"
 
 
 def mistyped_url(number: int) -> str:
-    """A peer URL without a machine."""
+    """Return a peer URL that no machine has."""
     return f"http://192.0.2.{number}:2380"
 
 
@@ -117,7 +122,7 @@ def client_url(number: int) -> str:
 def make_desired(
     number: int, *, version: str = "3.6.16", name: str = "", settings: Environment | None = None, **more: t.Any
 ) -> Desired:
-    """The member on the host of this number, from 1."""
+    """Return the desired state of the member on host ``number``, counted from 1."""
     name = name or host_name(number)
     values: dict[str, t.Any] = {
         "host": host_name(number),
@@ -148,8 +153,10 @@ def make_desired(
 
 
 class Entry(t.NamedTuple):
-    """An entry of the log. ``kind``: ``member`` (from the bootstrap), ``lead``, ``publish``, ``write`` or ``change``.
-    ``old``: written through etcd's v2 API.
+    """An entry in the Raft log.
+
+    ``kind`` is ``member`` (from the bootstrap), ``lead``, ``publish``, ``write`` or ``change``. ``old`` means that the
+    entry was written through etcd's v2 API.
     """
 
     term: int
@@ -161,10 +168,10 @@ class Entry(t.NamedTuple):
 
 @dataclasses.dataclass
 class Data:
-    """A data directory. ``log`` is the write-ahead log, ``term`` its hard state, the rest what the log comes to.
+    """A data directory with its WAL (``log``), its hard state (``term``), and the membership that the WAL produces.
 
-    ``snapshot`` is how much of the log a raft snapshot covers. ``restored`` is when it was, and ``former`` are the IDs
-    that its cluster had before. ``others`` are the members that it had.
+    ``snapshot`` is the number of log entries that a Raft snapshot covers. For restored data, ``restored`` is the time
+    of the restore, ``former`` has the cluster's previous IDs, and ``others`` has its previous members.
     """
 
     member: str
@@ -197,13 +204,13 @@ class Data:
 
     @property
     def reach(self) -> tuple[int, int]:
-        """The position that elections compare."""
+        """The term and index of the last log entry, which elections compare."""
         return (self.log[-1].term, len(self.log)) if self.log else (0, 0)
 
 
 @dataclasses.dataclass
 class Process:
-    """``served``: it has had a leader at some time."""
+    """A running etcd server. ``served`` means that the server has had a leader at some time."""
 
     environment: Environment
     release: str
@@ -233,8 +240,10 @@ class PreviousFiles:
 
 @dataclasses.dataclass
 class Host:
-    """A machine with one instance. ``data`` is ``None`` if there is none; ``scraps``: the directory has other files.
-    ``prepared`` is what a restore has put beside it. Only machines in the same ``place`` reach each other.
+    """A machine with one instance.
+
+    ``data`` is ``None`` if the host has no data, and ``scraps`` means that the data directory has other files.
+    ``prepared`` is the data that a restore has staged. Only machines in the same ``place`` can reach each other.
     """
 
     number: int
@@ -278,8 +287,8 @@ class World:
         self.writes = 0
         self.nonce = 0
         self.unsettled = False  # an election is in progress during the observation
-        self.binds = True  # a server comes up though its address is mistyped
-        self.datacenters: dict[str, str] = {}  # by host; their units have a fence
+        self.binds = True  # whether a server starts even if its address is mistyped
+        self.datacenters: dict[str, str] = {}  # by host; if set, the units have the fencing check
         self.versions: dict[str, tuple[int, int]] = {}
         self.targets: dict[str, tuple[int, int]] = {}
 
@@ -289,7 +298,10 @@ class World:
     # --- etcd ---
 
     def group(self, cluster: str, config: Data | None = None) -> list[Host]:
-        """Those that run with data of this cluster; of ``config`` those that are listed there, where they listen."""
+        """Return the hosts that run a server with this cluster's data.
+
+        With ``config``, return only the hosts that are reachable at the peer URLs that ``config`` lists for them.
+        """
         found = [host for host in self.hosts if host.process and host.data and host.data.cluster == cluster]
         if config is None:
             return found
@@ -297,7 +309,7 @@ class World:
         return [h for h in found if h.data and h.process and config.urls.get(h.data.member) == h.process.urls]
 
     def leader(self, cluster: str) -> Host | None:
-        """The present leader; ``None`` without quorum. Holds an election if necessary and possible."""
+        """Return the leader, or ``None`` without a quorum. Hold an election if that is necessary and possible."""
         group = self.group(cluster)
         for host in group:
             if host.data and host.data.member == self.leaders.get(cluster) and self._has_quorum(host.data):
@@ -338,7 +350,7 @@ class World:
             return
         held = {entry.value for entry in leader.data.log if entry.kind == "write"}
         lost = [one.value for one in self.acknowledged if one.value not in held]
-        if self.datacenters:  # the other one may have a cluster of its own
+        if self.datacenters:  # the other data center may have its own cluster
             lost = [
                 one.value
                 for one in self.acknowledged
@@ -348,8 +360,9 @@ class World:
             raise Broken(f"acknowledged and lost: {lost} (leader {leader.name})")
 
     def _append(self, leader: Host, entry: Entry, change: t.Callable[[Data], None] | None = None) -> None:
-        """Append to the logs of the leader and a random majority; the others lag. A membership change counts once it
-        is in the log.
+        """Append an entry to the logs of the leader and a random majority. The other members lag.
+
+        A membership ``change`` takes effect as soon as it is in the log.
         """
         data = leader.data
         if data is None:
@@ -389,7 +402,10 @@ class World:
             self.versions[cluster] = target
 
     def _starts(self, release: str, data: Data) -> bool:
-        """Whether a server with this version starts."""
+        """Return whether a release can start with this data at the current cluster version.
+
+        :raises Broken: the release is too new for the cluster or for its log.
+        """
         line, version = line_of(release), self.versions.get(data.cluster)
         if line >= (3, 7) and data.v2_index:
             raise Broken("3.7 was started on a log that it cannot read")
@@ -436,7 +452,7 @@ class World:
         )
 
     def write(self) -> bool:
-        """A client's write, which is acknowledged if there is a quorum."""
+        """Write a value as a client, and return whether a cluster with a quorum acknowledged the write."""
         for cluster in sorted({host.data.cluster for host in self.hosts if host.process and host.data}):
             leader = self.leader(cluster)
             if leader is not None and leader.data is not None:
@@ -447,7 +463,7 @@ class World:
                 return True
         return False
 
-    # --- what etcd makes of its membership ---
+    # --- membership changes ---
 
     def _leads(self, cluster: str) -> tuple[Host, Data]:
         leader = self.leader(cluster)
@@ -460,7 +476,10 @@ class World:
         self._append(leader, Entry(data.term, "change"), change)
 
     def add(self, cluster: str, urls: tuple[str, ...], *, learner: bool) -> str:
-        """:raises Failed: etcd refuses. Its new ID."""
+        """Add a member, and return its ID. If a member already has these peer URLs, return that member's ID.
+
+        :raises Failed: etcd rejects the change.
+        """
         _leader, data = self._leads(cluster)
         for identifier, known in data.urls.items():
             if known == urls:
@@ -488,7 +507,10 @@ class World:
         return identifier
 
     def remove(self, cluster: str, identifier: str) -> None:
-        """:raises Failed: etcd refuses."""
+        """Remove a member if it is listed.
+
+        :raises Failed: etcd rejects the change.
+        """
         _leader, data = self._leads(cluster)
         if identifier not in data.urls:
             return
@@ -510,7 +532,7 @@ class World:
         self._change(cluster, change)
 
     def lead(self, cluster: str, identifier: str) -> None:
-        """Leadership is transferred."""
+        """Transfer leadership to a member."""
         heir = next(host for host in self.hosts if host.data and host.data.member == identifier)
         self._follow(heir)
         self._elect(heir)
@@ -534,9 +556,9 @@ class World:
             self._change(cluster, change)
 
     def reconnect(self, host: Host, urls: t.Mapping[str, tuple[str, ...]]) -> None:
-        """This member reaches all that run, wherever they are listed, and the list gets these URLs.
+        """Elect this host's member with all running members, regardless of their listed URLs, and update those URLs.
 
-        :raises Failed: too few vote for it.
+        :raises Failed: too few members vote for the host's member.
         """
         data = host.data
         running = [other for other in self.group(data.cluster) if other is not host] if data else []
@@ -553,7 +575,7 @@ class World:
         self._verify(host)
 
     def healthy(self, host: Host) -> bool:
-        """A linearizable read at this host answers; it has then caught up."""
+        """Return whether a linearizable read on this host succeeds. The read makes the member catch up."""
         if host.process is None or host.data is None:
             return False
         leader = self.leader(host.data.cluster)
@@ -621,7 +643,7 @@ class World:
         )
 
     def look_around(self) -> None:
-        """Members that run do so every few seconds, in any order."""
+        """Stop the running members that are fenced, in random order, as their periodic checks do."""
         for host in self.chance.sample(self.hosts, len(self.hosts)):
             if host.process and self.is_fenced(host, runs=True):
                 self.stop(host)
@@ -637,12 +659,12 @@ class World:
         asked = [other for other in peers if other.process and other.process.urls in urls]
         self.chance.shuffle(asked)
         if environment["ETCD_INITIAL_CLUSTER_STATE"] == "existing":
-            for other in asked:  # its unit starts it again if one that lags has answered
+            for other in asked:  # the unit would retry if a lagging member had responded
                 if other.data and set(other.data.urls.values()) == urls:
                     data = other.data
                     identifier = next(member for member, one in data.urls.items() if one == own)
                     if identifier in self.homes:
-                        return None  # others know what it had, and it panics without
+                        return None  # the other members know its previous log, so it panics without data
                     self.homes[identifier] = host.number
                     return Data(identifier, data.cluster, (), dict(data.urls), learners=data.learners)
             return None
@@ -660,12 +682,12 @@ class World:
     # --- failures of hosts ---
 
     def config(self) -> Data | None:
-        """The last index of the longest log."""
+        """Return the data with the most recent log, or ``None`` if no host has data."""
         found = [host.data for host in self.hosts if host.data is not None]
         return max(found, key=lambda data: data.reach) if found else None
 
     def survives(self, host: Host) -> bool:
-        """Whether the cluster would also survive the loss of this host's disk."""
+        """Return whether the cluster would survive the loss of this host's disk, in addition to earlier losses."""
         config = self.config()
         if config is None or host.data is None:
             return True
@@ -678,7 +700,7 @@ class World:
             self.lost.add(host.data.member)
         host.data = None
 
-    # --- looking ---
+    # --- observation ---
 
     def observe(self, host: Host) -> ObservedHost:
         self.nonce += 1
@@ -765,7 +787,7 @@ def make_system(name: str) -> ObservedSystem:
 
 
 class Run:
-    """One run of the playbook on a world. ``budget`` is the number of effects after which it is killed, if it is."""
+    """One playbook run on a world. The run is killed after ``budget`` effects, unless ``budget`` is ``None``."""
 
     def __init__(
         self, world: World, desired_hosts: t.Sequence[Desired], options: PlanOptions, budget: int | None = None
@@ -780,7 +802,10 @@ class Run:
         self.source: Data | None = None
 
     def plan(self) -> Plan:
-        """:raises Refused: as the planner does."""
+        """Observe the reachable hosts, make a plan, and check the plan against the guarantees.
+
+        :raises Refused: the planner refuses.
+        """
         world = self.world
         reachable = [desired for host, desired in self.desired_hosts.items() if world.host(host).reachable]
         absent = [
@@ -825,12 +850,15 @@ class Run:
                     raise Broken("resumed over writes")
 
     def carry_out(self, made: Plan) -> None:
-        """:raises Killed: when the budget is used up."""
+        """Execute all turns of a plan.
+
+        :raises Killed: the budget of effects is used up.
+        """
         for _turn in self.turns(made):
             pass
 
     def turns(self, made: Plan) -> t.Iterator[Turn]:
-        """Take the turns one by one."""
+        """Execute the turns in order, and yield each executed turn. Turns after a failure are skipped."""
         self.kind = made.kind
         for number, turn in enumerate(made.turns):
             before = {step.host for previous in made.turns[:number] for step in previous.steps}
@@ -840,10 +868,10 @@ class Run:
             self._take(turn)
             yield turn
 
-    # --- the module member, and what becomes of a host that is a member no more ---
+    # --- the module member, and the decommissioning of removed members ---
 
     def _cluster(self) -> str:
-        """The member list from any server that answers."""
+        """Return the cluster ID of the first healthy voter."""
         for host in self.world.hosts:
             if host.data and self.world.healthy(host) and host.data.member in host.data.voters:
                 return host.data.cluster
@@ -894,7 +922,7 @@ class Run:
             yield
 
     def _member(self, host: Host, options: t.Mapping[str, t.Any]) -> t.Generator[None, None, Result]:
-        """The module ``member``."""
+        """Simulate the module ``member``."""
         world, desired = self.world, self.desired_hosts[host.name]
         if options["state"] == "absent":
             self._remove(options["id"])
@@ -924,8 +952,11 @@ class Run:
         return {"member": {"id": identifier}, "initial_cluster": known}
 
     def _spared(self, cluster: str, identifier: str) -> None:
-        """Change the peer URLs like the module ``member``: the others need quorum until the member listens at its new
-        address.
+        """Apply the quorum gate before a member's peer URLs change, as the module ``member`` does.
+
+        The other members need a quorum until the member listens at its new address.
+
+        :raises Failed: the gate does not pass.
         """
         world = self.world
         healthy = {host.data.member for host in world.hosts if host.data and world.healthy(host)}
@@ -949,7 +980,7 @@ class Run:
         self._kept(cluster, "a promotion")
 
     def _take(self, turn: Turn) -> None:
-        """If several servers start, start all before waiting for any."""
+        """Execute the steps of a turn, randomly interleaved. If several servers start, start all before waiting."""
         for phase in ("start", "wait") if len(turn.steps) > 1 else ("turn",):
             left = {
                 step.host: self._carry_out(step, Timing(turn.is_simultaneous(step), phase))
@@ -967,7 +998,7 @@ class Run:
                     del left[host]
 
     def _carry_out(self, step: Step, timing: Timing) -> t.Iterator[None]:
-        """Carry out the calls of the role, effect by effect."""
+        """Execute the role's module calls for a step, and yield between effects."""
         host = self.world.host(step.host)
         calls = take_turn(HostPlan(self.desired_hosts[step.host], member={"wait_timeout": 60}), step, timing)
         result: Result | None = None
@@ -991,7 +1022,7 @@ class Run:
         self.effects += 1
 
     def _reconnect(self, host: Host, options: t.Mapping[str, t.Any]) -> t.Generator[None, None, Result]:
-        """The module ``reconnect``."""
+        """Simulate the module ``reconnect``."""
         if not self.world.healthy(host):
             self._effect()
             self.world.stop(host)
@@ -1002,7 +1033,7 @@ class Run:
         return {}
 
     def _switchover(self, _host: Host, options: t.Mapping[str, t.Any]) -> t.Generator[None, None, Result]:
-        """The module ``switchover``."""
+        """Simulate the module ``switchover``."""
         world, cluster = self.world, self._cluster()
         while True:
             members = world.members(cluster) or ()
@@ -1020,7 +1051,7 @@ class Run:
             yield
 
     def _restore(self, host: Host, options: t.Mapping[str, t.Any]) -> t.Generator[None, None, Result]:
-        """The module ``restore``, from the data of a member."""
+        """Simulate the module ``restore`` with the data of a surviving member as the source."""
         world, state = self.world, options["state"]
         self._effect()
         if state == "provided" and host.data:
@@ -1039,7 +1070,7 @@ class Run:
             listed = {member_id(urls, options["token"]): name for name, urls in names.items()}
             log = [Entry(1, "member", one, listed[one]) for one in sorted(ids)]
             log += [entry._replace(term=1) for entry in self.source.log if entry.kind == "write"]
-            world.processes += 1  # is the time, too
+            world.processes += 1  # the process counter also serves as the clock
             host.prepared = Data(
                 own,
                 cluster_id(ids),
@@ -1078,7 +1109,7 @@ class Run:
         )
 
     def _server(self, host: Host, options: t.Mapping[str, t.Any]) -> t.Generator[None, None, Result]:
-        """The module ``server``."""
+        """Simulate the module ``server``."""
         if options.get("state") == "stopped":
             self._effect()
             self.world.stop(host)
@@ -1139,7 +1170,7 @@ class Run:
         yield
 
     def _agree(self, host: Host, step: Step, *, acts: bool) -> None:
-        """Agree on a downgrade before a server runs another version."""
+        """Enable or cancel a downgrade, and check the cluster version, before a server runs another version."""
         world, line = self.world, line_of(self.desired_hosts[host.name].release)
         if host.data is None or not (acts or step.downgrade):
             return
@@ -1177,7 +1208,10 @@ class Run:
         host.data.snapshot = len(host.data.log)
 
     def _restart(self, host: Host) -> None:
-        """Verify that the cluster can spare a healthy member before it stops."""
+        """Restart a host's server.
+
+        :raises Broken: stopping the server cost the cluster its quorum, although downtime was not allowed.
+        """
         world = self.world
         if host.process is not None:
             data = host.data
@@ -1274,7 +1308,10 @@ class Run:
 
 
 def run(world: World, desired_hosts: t.Sequence[Desired], options: PlanOptions, budget: int | None = None) -> str:
-    """Run the playbook once: the plan's kind, with ``!`` where a host failed; ``refused``, ``killed``."""
+    """Run the playbook once, and return the plan's kind, ``refused`` or ``killed``.
+
+    The kind is followed by ``!`` if a host failed.
+    """
     before = [dataclasses.replace(host) for host in world.hosts]
     this = Run(world, desired_hosts, options, budget)
     try:

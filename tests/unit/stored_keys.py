@@ -20,7 +20,7 @@ def _varint(number: int) -> bytes:
 
 
 class StoredKeys(Database):
-    """Write to it as to etcd; it has one bucket."""
+    """An in-memory database with one bucket, to which tests write keys as they would to etcd."""
 
     def __init__(self) -> None:
         self._content = b""
@@ -46,7 +46,7 @@ class StoredKeys(Database):
         self._add(b"t", b"\x0a" + _varint(len(key)) + key)
 
     def raise_revision(self) -> None:
-        """As a restore does: with an entry that has no key."""
+        """Raise the revision with an entry that has no key, as a restore does."""
         self._add(b"", b"")
 
     def _add(self, mark: bytes, data: bytes) -> None:

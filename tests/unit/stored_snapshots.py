@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots as they are stored, and a cluster that etcdctl would describe."""
+"""Writes snapshot files with their metadata, and fakes etcdctl's view of a cluster."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def write(
 
 
 class FakePrograms(Programs):
-    """etcdctl for one of three members, of which some are healthy."""
+    """A fake etcdctl for the member ``own`` of three. ``health`` maps members to an error, or "" if healthy."""
 
     def __init__(self, own: int, health: t.Mapping[int, str]) -> None:
         super().__init__("/nowhere")

@@ -25,7 +25,8 @@ INTRODUCTION = """\
 
 This page summarizes all role variables. `ansible-doc -t role quorum.etcd.etcd` has the full descriptions.
 
-The playbooks work on the inventory group `etcd`, or on another group if you pass `-e etcd_inventory_group=GROUP`.
+The playbooks work on the inventory group `etcd`. To use another group, pass `-e etcd_inventory_group=GROUP`, which all
+playbooks except `site`, `adopt` and `unadopt` support.
 
 `tests/tools/variables_page.py` generates this page from the roles' argument specifications.
 """

@@ -54,12 +54,12 @@
           {{ __site_servers | rejectattr('ansible_host', 'defined') | map(attribute='inventory_hostname') | list }}
       when: dnsmasq_manage_resolv_conf | default(false) | bool
 
-- name: Manage discovery registries
+- name: Manage discovery services
   hosts: "{{ groups['etcd_discovery'] | default([]) }}"
   gather_facts: false
   tags: install
   tasks:
-    - name: Converge the registry
+    - name: Converge the discovery service
       ansible.builtin.include_role:
         name: quorum.etcd.etcd
         rolespec_validate: false

@@ -4,7 +4,7 @@
 ---
 # Fails over to the standby data center etcd_failover_to after the primary is lost, with the newest surviving data. If
 # the cluster is still available, use the playbook switchover instead.
-- name: Let the other data center serve
+- name: Fail over to the standby data center
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
   vars:
@@ -13,7 +13,7 @@
       {{ hostvars[inventory_hostname].ansible_ssh_extra_args | default('') }}
       -o ControlPath=none -o ServerAliveInterval=5
   tasks:
-    - name: Let the other data center serve
+    - name: Fail over to the standby data center
       ansible.builtin.import_role:
         name: quorum.etcd.etcd
         tasks_from: failover

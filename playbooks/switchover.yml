@@ -4,11 +4,11 @@
 ---
 # Makes the members in the data center etcd_switchover_to the voters, and the other members the standby members. The
 # cluster keeps serving clients.
-- name: Change sides
+- name: Switch over to the standby data center
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
   tasks:
-    - name: Change sides
+    - name: Switch over to the standby data center
       ansible.builtin.import_role:
         name: quorum.etcd.etcd
         tasks_from: switchover

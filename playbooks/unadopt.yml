@@ -4,7 +4,7 @@
 ---
 # Returns adopted members to the units that ran them before, one member at a time, and keeps their data. Nothing is
 # changed unless all members can return. After a failure, no further member is changed.
-- name: Check that all members can return to their former units
+- name: Check that all members can return to their previous units
   hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
   gather_facts: false
   any_errors_fatal: true
@@ -17,13 +17,13 @@
       vars:
         __etcd_only_checks: true
 
-- name: Return adopted members to their former units
+- name: Return adopted members to their previous units
   hosts: "{{ lookup('quorum.etcd.required_group', 'etcd') }}"
   gather_facts: false
   serial: 1
   any_errors_fatal: true
   tasks:
-    - name: Return the member to its former unit
+    - name: Return the member to its previous unit
       ansible.builtin.import_role:
         name: quorum.etcd.etcd
         tasks_from: unadopt

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Keep the etcd cluster
+- name: Manage the etcd cluster
   ansible.builtin.import_playbook: quorum.etcd.site
 
 - name: Prepare the control plane

@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: Members with the label {{ $labels.cluster }} are in {{ $value }} etcd clusters.
           description: >-
-            They have different keys, and other alerts do not tell them apart. quorum.etcd.status shows who is in which.
+            The clusters have different data, and other alerts mix them up. quorum.etcd.status lists their members.
       - alert: etcdMemberDown
         expr: up{job="etcd"} == 0
         for: 5m
@@ -39,7 +39,7 @@ groups:
           severity: warning
         annotations:
           summary: The member {{ $labels.instance }} of the etcd cluster {{ $labels.cluster }} is down.
-          description: quorum.etcd.status shows what is wrong, and quorum.etcd.site starts it.
+          description: quorum.etcd.status shows what is wrong, and quorum.etcd.site starts the member.
       - alert: etcdNoLeader
         expr: etcd_server_has_leader{job="etcd"} == 0 unless on (cluster, instance) etcd_server_is_learner == 1
         for: 1m
@@ -81,8 +81,8 @@ groups:
             The database of the etcd cluster {{ $labels.cluster }} has reached {{ $value | humanizePercentage }} of its
             quota.
           description: >-
-            Writes are rejected at 100 %. quorum.etcd.usage shows what fills it. Run quorum.etcd.defragment, or raise
-            quota-backend-bytes.
+            Writes are rejected at 100 %. quorum.etcd.usage shows what fills the database. Run quorum.etcd.defragment,
+            or raise quota-backend-bytes.
       - alert: etcdDatabaseFragmented
         expr: |
           etcd_mvcc_db_total_size_in_bytes{job="etcd"} > 200 * 1024 * 1024
@@ -92,7 +92,7 @@ groups:
           severity: info
         annotations:
           summary: Half of the database of {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }} is free.
-          description: quorum.etcd.defragment gives the space back.
+          description: Run quorum.etcd.defragment to release the space.
       - alert: etcdSlowDisk
         expr: |
           histogram_quantile(
@@ -235,8 +235,8 @@ groups:
           summary: >-
             {{ $labels.instance }} cannot store backups of the etcd cluster {{ $labels.cluster }} in the repository.
           description: >-
-            It last could on {{ $value | humanizeTimestamp }}. Check journalctl --unit='etcd-backup*' there, and whether
-            a share is not mounted.
+            The last success was on {{ $value | humanizeTimestamp }}. Check journalctl --unit='etcd-backup*' on that
+            host, and whether a network share is not mounted.
       - alert: etcdBackupOnlyOnHosts
         expr: |
           max by (cluster, cluster_id) (etcd_backup_last_success_timestamp_seconds)
@@ -267,8 +267,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The log of the etcd cluster {{ $labels.cluster }} is not archived on {{ $labels.instance }}.
-          description: Moments from now on cannot be restored from there. Check journalctl --unit=etcd-backup-log.
+          summary: The WAL of the etcd cluster {{ $labels.cluster }} is not archived on {{ $labels.instance }}.
+          description: New writes are missing from this WAL archive. Check journalctl --unit=etcd-backup-log.
       - alert: etcdLogNotStored
         expr: |
           time() - max by (cluster, cluster_id) (etcd_log_archive_stored_timestamp_seconds)
@@ -277,13 +277,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The log of the etcd cluster {{ $labels.cluster }} does not reach its restic repository.
+          summary: The WAL of the etcd cluster {{ $labels.cluster }} does not reach its restic repository.
           description: >-
-            With all disks, these writes would be lost. Check journalctl --unit=etcd-backup-log on the members.
+            Losing all disks would lose the recent writes. Check journalctl --unit=etcd-backup-log on the members.
       - alert: etcdLogGap
         expr: time() - etcd_log_archive_gap_timestamp_seconds < 3600
         labels:
           severity: info
         annotations:
-          summary: The archived log of the etcd cluster {{ $labels.cluster }} on {{ $labels.instance }} has a gap.
-          description: quorum.etcd.status shows which moments can be restored.
+          summary: The WAL archive of the etcd cluster {{ $labels.cluster }} on {{ $labels.instance }} has a gap.
+          description: quorum.etcd.status shows which points in time can be restored.

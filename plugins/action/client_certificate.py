@@ -117,12 +117,12 @@ def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
         CA have the same file name.
     """
     if len(user.encode()) > _LONGEST_USER:
-        raise InvalidInput(f"user: a certificate can name users of up to {_LONGEST_USER} bytes in UTF-8.")
+        raise InvalidInput(f"user: the user name in a certificate is limited to {_LONGEST_USER} bytes in UTF-8.")
     for name in names:
         if not certificate_name(name):
             raise InvalidInput(f"names: {name!r} is not a valid host name or IP address.")
     if file == ca_file:
-        raise InvalidInput(f"{file} would be both the certificate and its authority.", remedy="Set file or ca_file.")
+        raise InvalidInput(f"{file} would be both the certificate and the CA file.", remedy="Set file or ca_file.")
 
 
 def replacement_reason(

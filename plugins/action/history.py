@@ -40,7 +40,7 @@ class ActionModule(Action):
         restore = command("quorum.etcd.restore", variables, own if len(own) < len(hosts) else ())
 
         def text(*, values: bool) -> str:
-            source = f", from the log on {reader}"
+            source = f", from the WAL archive on {reader}"
             table = text_of(found, options["keys"], restore, values=values, source=source)
             return f"cluster {options['cluster']}: {table}"
 

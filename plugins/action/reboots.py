@@ -114,6 +114,6 @@ def step_of(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str,
         return {"changed": False, "step": {}}
     missing = [other for other in step["after"] if other not in variables["ansible_play_hosts"]]
     if missing:
-        text = f"{', '.join(missing)} did not come back, or failed before. {host} was not rebooted."
+        text = f"{', '.join(missing)} did not come back after its reboot, or failed earlier. {host} was not rebooted."
         return {"failed": True, "left": True, "msg": text}
     return {"changed": False, "step": step}

@@ -43,7 +43,7 @@ class ActionModule(TransferringAction):
         failed = self._failed(planned["needs"], active, variables)
         if failed and arguments["phase"] != "wait":
             host = variables["inventory_hostname"]
-            return {"failed": True, "left": True, "msg": f"{', '.join(failed)} failed before. {host} was not changed."}
+            return {"failed": True, "left": True, "msg": f"{', '.join(failed)} failed earlier. {host} was not changed."}
         host_plan, spec = decode(HostPlan, plan), plan["spec"]
         creator = raw_variables(variables["hostvars"], planned["first"]) if planned["token"] else {}
         token, secret = creator.get(arguments["token"]) or {}, arguments["discovery_password"]
@@ -63,7 +63,8 @@ class ActionModule(TransferringAction):
         except QuorumError as error:
             result = {"failed": True, "msg": str(error)}
         if result.get("needs") and self._task.check_mode:
-            ends = f"The rehearsal ends here: the host has no {result['needs']['release']} yet. A restore installs it."
+            release = result["needs"]["release"]
+            ends = f"The test restore ends here, because this host lacks {release}, which a real restore installs."
             result["warnings"] = [*result.get("warnings", ()), ends]
         step = decode(Step, planned)
         for text in filter(None, (outcome(host_plan.cluster, step, result), setback(host_plan, step, result))):

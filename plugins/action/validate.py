@@ -31,7 +31,7 @@ class ActionModule(ValidatingAction):
         lost = [] if required_tag in selected else lost_tags(self._task, selected)
         if lost and not result.get("failed"):
             warning = (
-                f"Nothing but the variables is looked at: --tags {lost[0]} selects the include, which does not pass "
+                f"Only the variables were validated: --tags {lost[0]} selects the include, which does not pass "
                 f"its tags on to the role. Add apply: {{tags: {lost[0]}}} to include_role, or use import_role."
             )
             result["warnings"] = [warning]

@@ -75,7 +75,7 @@ def test_the_virtual_environment_has_the_libraries_of_the_variable(convert: t.Ca
     file = "python_client.yml"
     observed = {"__etcd_observed": roles.plan_of(**given)}
     installed = roles.options_of("etcd", file, "Create a virtual environment with the gRPC client", **observed)
-    written = roles.options_of("etcd", file, "Write what the virtual environment was made with", **observed)
+    written = roles.options_of("etcd", file, "Record the requirements of the virtual environment", **observed)
     observation = roles.observation_of(**given)
     assert installed["name"] == libraries
     assert written["content"].splitlines() == libraries

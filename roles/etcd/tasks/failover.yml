@@ -7,11 +7,11 @@
   ansible.builtin.import_tasks: observe.yml
   ignore_unreachable: "{{ __etcd_is_lost_datacenter }}"
 
-- name: Go on without the hosts that are lost
+- name: Continue without the lost hosts
   ansible.builtin.meta: end_host
   when: __etcd_observed is unreachable
 
-- name: Let the other data center serve
+- name: Fail over to the standby data center
   ansible.builtin.import_tasks: plan.yml
   vars:
     __etcd_operation: failover

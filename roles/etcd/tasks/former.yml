@@ -4,13 +4,13 @@
 ---
 # Restoring a point in time from before a downgrade needs the release that ran at that time. The plan cannot know that
 # release, which only the reading host or the restic repository has recorded.
-- name: Install the release of that time
+- name: Install the release that ran at the point in time
   ansible.builtin.include_tasks: >-
     {{ role_path }}/tasks/install/{{ 'release' if __etcd_result.needs.release is match('/') else 'image' }}.yml
   vars:
     __etcd_installed: "{{ __etcd_result.needs }}"
 
-- name: Take the turn with it
+- name: Repeat the turn with the installed release
   quorum.etcd.turn:
   register: __etcd_result
   when: not ansible_check_mode

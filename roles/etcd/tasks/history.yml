@@ -7,7 +7,7 @@
   tags: always
 
 # No task queries the cluster, unless a host lacks the etcd binary that is needed to read the WAL archive.
-- name: See how much of the log each host has
+- name: Check which period each host's WAL archive covers
   quorum.etcd.history_info:
     <<: &place
       path: "{{ etcd_backup_dir }}"
@@ -21,14 +21,14 @@
   register: __etcd_log
 
 # See status.yml for why this is a separate file.
-- name: Choose who reads
+- name: Choose the hosts that read the WAL archives
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/history.yml"
 
-- name: Read the log on one host of each cluster
+- name: Read the WAL archive on one host of each cluster
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/history/read.yml"
   when: inventory_hostname == __etcd_readers.readers[inventory_hostname]
 
-- name: See when the other members had these changes
+- name: Read when the other members archived these changes
   quorum.etcd.history_info:
     <<: *place
     entries: "{{ __etcd_read.changes | map(attribute='entry') | list }}"

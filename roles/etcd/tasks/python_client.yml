@@ -10,8 +10,8 @@
 - name: Refuse distributions without the packages
   ansible.builtin.fail:
     msg: >-
-      etcd_python_client works on Debian and Ubuntu, and this host has {{ ansible_facts['distribution'] }}.
-      Install the Python library etcd3 on the host, and leave the variable out.
+      etcd_python_client only works on Debian and Ubuntu, but this host runs {{ ansible_facts['distribution'] }}.
+      Install the Python library etcd3 on the host, and unset etcd_python_client.
   when: ansible_facts['os_family'] != 'Debian'
 
 - name: Install Debian packages for the gRPC client
@@ -29,7 +29,7 @@
     - not ansible_check_mode
 
 # Written last, because a later run compares this file to decide whether the environment is up to date.
-- name: Write what the virtual environment was made with
+- name: Record the requirements of the virtual environment
   ansible.builtin.copy:
     content: "{{ __etcd_observed.spec.python_requirements | join('\n') }}\n"
     dest: "{{ __etcd_python_dir }}/requirements.txt"

@@ -7,7 +7,7 @@
 
 # Parses the user's task file without running it. An unreadable file ends the whole run, which must not happen later,
 # while members are stopped.
-- name: Read your tasks
+- name: Check that etcd_reboot_tasks can be read
   ansible.builtin.include_tasks:
     file: "{{ etcd_reboot_tasks | expanduser | realpath }}"
     apply:
@@ -20,7 +20,7 @@
 - name: Plan the reboots
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/once/reboot.yml"
 
-- name: Refuse what a cluster cannot spare
+- name: Fail if the reboots of the host's cluster were refused
   quorum.etcd.reboots:
     plan: __etcd_reboots
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Change sides
+- name: Switch over to the standby data center
   ansible.builtin.import_tasks: converge.yml
   vars:
     __etcd_operation: switchover

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Return the server to its former unit
+- name: Return the server to its previous unit
   quorum.etcd.server:
     state: unadopted
     service: "{{ etcd_service }}"

@@ -7,7 +7,7 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/python_client.yml"
   when: __etcd_observed.client_missing | default(false)
 
-- name: Plan with what it shows
+- name: Plan with the gRPC client's observations
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
   vars:
     __etcd_client_installed: true

@@ -4,7 +4,7 @@
 ---
 # The plan of a cold start omits the steps that need a quorum, or that depend on what can only be observed with a
 # quorum. This file runs last, because it replaces __etcd_plan.
-- name: Plan what is left
+- name: Plan the remaining steps
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/converge.yml"
   vars:
     __etcd_again: true

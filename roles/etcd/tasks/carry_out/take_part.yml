@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Refuse what is not safe
+- name: Read the host's plan, and fail if it was refused
   quorum.etcd.host_plan:
     plans: __etcd_plans
   register: __etcd_plan

@@ -23,7 +23,7 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/restic.yml"
   when: __etcd_restic | length > 0
 
-- name: Read the log with it
+- name: Read the WAL archive with the installed binaries
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/history/read.yml"
   vars:
     __etcd_reading_programs: >-

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Read the log
+- name: Read the WAL archive
   quorum.etcd.history_info:
     path: "{{ etcd_backup_dir }}"
     cluster: "{{ etcd_cluster_name }}"
@@ -23,6 +23,6 @@
     __etcd_history is failed
     and (__etcd_history.needs is not defined or __etcd_reading_programs is defined or ansible_check_mode)
 
-- name: Install what the host needs to read it
+- name: Install the binaries needed to read the WAL archive
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/history/install.yml"
   when: __etcd_history.needs is defined

@@ -13,15 +13,15 @@
 - name: Install restic
   when: __etcd_found_restic.matched == 0
   block:
-    - name: Install its package
+    - name: Install the restic package
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/packages.yml"
       vars:
         __etcd_packages_for: restic
         __etcd_family_packages: {restic: [restic]}
   rescue:
-    - name: Say where restic comes from
+    - name: Explain how to install restic
       ansible.builtin.fail:
         msg: >-
           restic could not be installed: {{ ansible_failed_result.msg | default('see above') }}.
           {{ 'Its package is in EPEL: enable that on the host' if __etcd_observed.server.system.os_family == 'RedHat'
-          else 'Correct that' }}, or put the program into /usr/local/bin. Then run again.
+          else 'Fix this error' }}, or put the binary into /usr/local/bin. Then run again.

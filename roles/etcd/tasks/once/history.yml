@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Choose the host that reads the log of each cluster
+- name: Choose the host that reads the WAL archive of each cluster
   quorum.etcd.history:
     logs: __etcd_log
   register: __etcd_readers

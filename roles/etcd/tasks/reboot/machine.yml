@@ -29,11 +29,11 @@
     - name: Verify that the other members on the machine have stopped, too
       ansible.builtin.assert:
         that: __etcd_together | map('extract', hostvars, '__etcd_left') | rejectattr('actions', 'defined') | length == 0
-        fail_msg: Another cluster cannot spare its member on this machine.
+        fail_msg: The member of another cluster on this machine could not be stopped safely.
         quiet: true
       when: __etcd_together | length > 1
 
-    - name: Run your tasks
+    - name: Run etcd_reboot_tasks
       ansible.builtin.include_tasks: "{{ etcd_reboot_tasks | expanduser | realpath }}"
       when:
         - etcd_reboot_tasks | default('', true) | length > 0
@@ -61,7 +61,7 @@
       register: __etcd_back
   rescue:
     # If the result has a log, the member was already started and did not become healthy within the timeout.
-    - name: End the run for this cluster, as the member is not back
+    - name: End the run for this cluster, because the member is not healthy
       ansible.builtin.fail:
         msg: "{{ inventory_hostname }} was {{ __etcd_rebooted }}. {{ ansible_failed_result.msg }}"
       when: (__etcd_back | default({})).log is defined

@@ -245,7 +245,7 @@ def test_an_encrypted_key_needs_the_vault_password(application: Application) -> 
         ({"authority": "/nowhere"}, "/nowhere/ca.crt is missing. Name the cluster's etcd_tls_dir."),
         ({"authority": None}, "state is present but all of the following are missing: authority"),
         ({"names": ["a b"]}, "'a b' is not a valid host name"),
-        ({"user": "x" * 65}, "up to 64 bytes"),
+        ({"user": "x" * 65}, "limited to 64 bytes"),
         ({"file": "ca"}, "ca.crt would be both"),
         ({"file": "../client"}, "'../client' is not the name of a file below"),
         ({"owner": "no-such-user"}, "The user no-such-user or"),

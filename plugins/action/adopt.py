@@ -44,9 +44,11 @@ from ..plugin_utils._desired.parse import to_text
 from ..plugin_utils._desired.variables import CONNECT_OPTIONS
 from ..plugin_utils._planner.refusals import Refusals
 
-NAME = "inventory.yml"
+DEFAULT_FILE_NAME = "inventory.yml"
 
-_SECRET = re.compile("pass|secret|token|private_key$")  # ansible_ssh_private_key_file is only a path, not a secret
+_SECRET_NAME_PATTERN = re.compile(
+    "pass|secret|token|private_key$"
+)  # ansible_ssh_private_key_file is only a path, not a secret
 # Command-line options that later runs may omit, each with the equivalent inventory variable and Ansible setting.
 _OPTIONS = {
     "become": ("ansible_become", "DEFAULT_BECOME"),
@@ -66,7 +68,7 @@ class ActionModule(Action):
         directory = str(variables.get("inventory_dir"))
         is_list = not os.path.isabs(directory)  # for a host list, inventory_dir is the string "None"
         directory = os.getcwd() if is_list else directory
-        path = os.path.abspath(os.path.expanduser(arguments["path"] or os.path.join(directory, NAME)))
+        path = os.path.abspath(os.path.expanduser(arguments["path"] or os.path.join(directory, DEFAULT_FILE_NAME)))
         refusals = Refusals(headline="Nothing was written")
         servers, absent = self._servers(variables, os.path.dirname(path))
         clusters = find_clusters(servers, absent, refusals)
@@ -76,7 +78,7 @@ class ActionModule(Action):
         text = inventory_text(groups)
         changed = self._write(path, text, refusals)
         left_out = {server.host: why_left_out(server) for server in servers}
-        message = _summary(groups, clusters, _shown(path), left_out, changed=changed)
+        message = _summary(groups, clusters, _shortest_path(path), left_out, changed=changed)
         show(text if self._task.check_mode and changed and not self._task.diff else message)
         before = "" if changed else text
         diff = difference(path, before, text)
@@ -91,9 +93,9 @@ class ActionModule(Action):
             result = raw_variables(variables["hostvars"], host).get(OBSERVED) or {}
             if result.get("server"):
                 observed = decode(ObservedHost, result["server"])
-                connection, secrets = _connection(variables["hostvars"], host)
+                connection, secrets = _connection_variables(variables["hostvars"], host)
                 services = tuple(result["services"])
-                credentials = _credentials(variables["hostvars"], host)
+                credentials = _connect_file_variables(variables["hostvars"], host)
                 servers.append(
                     ObservedServer(host, observed, services, connection, secrets, overridden, credentials=credentials)
                 )
@@ -129,7 +131,7 @@ class ActionModule(Action):
             return True
         if present == text or has_same_content(present, text):
             return False
-        shown = _shown(path)
+        shown = _shortest_path(path)
         if self._task.diff:
             lines = difflib.unified_diff(present.splitlines(), text.splitlines(), shown, "running servers", lineterm="")
             show("\n".join(lines))
@@ -138,12 +140,12 @@ class ActionModule(Action):
         return False
 
 
-def _shown(path: str) -> str:
+def _shortest_path(path: str) -> str:
     """Return the relative form of an absolute path if that is shorter, otherwise the path itself."""
     return min(os.path.relpath(path), path, key=len)
 
 
-def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[str, ...]]:
+def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[str, ...]]:
     """Return a host's connection variables, and the names of the secret variables that were left out.
 
     The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
@@ -157,19 +159,19 @@ def _connection(hostvars: t.Any, host: str) -> tuple[dict[str, object], tuple[st
         if value and value != (os.path.realpath(configured) if is_file and configured else configured):
             connection[name] = value
     names = [name for name in set_variables if name.startswith("ansible_")]
-    secrets = [name for name in names if _SECRET.search(name) or is_vaulted(set_variables[name])]
+    secrets = [name for name in names if _SECRET_NAME_PATTERN.search(name) or is_vaulted(set_variables[name])]
     values = {name: hostvars[host][name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # removes ansible-core's data tags
     return connection, tuple(secrets)
 
 
-def _credentials(hostvars: t.Any, host: str) -> dict[str, str]:
+def _connect_file_variables(hostvars: t.Any, host: str) -> dict[str, str]:
     """Return the ``etcd_connect_*`` variables that are set for a host, because later runs also need them."""
     names = [f"etcd_connect_{option}" for option in CONNECT_OPTIONS if f"etcd_connect_{option}" in hostvars[host]]
     return {name: path for name in names for path in [to_text(hostvars[host][name])] if path}
 
 
-def _others(clusters: t.Iterable[t.Iterable[ObservedServer]]) -> list[str]:
+def _undescribed_services(clusters: t.Iterable[t.Iterable[ObservedServer]]) -> list[str]:
     """Return the sorted names of the etcd services on the hosts that the inventory does not describe.
 
     Several inventory hosts may be the same machine, so a service that any host describes is not returned.
@@ -192,7 +194,7 @@ def _summary(
     lines += [f"  {group.name}: {', '.join(group.hosts)}" for group in groups]
     lines += [
         f"  not in this file: the hosts' servers {other} (-e etcd_service={other} -e etcd_inventory_file=FILE)"
-        for other in _others(clusters)
+        for other in _undescribed_services(clusters)
     ]
     lines += [f"  left out: {host}, which {reason}" for host, reason in left_out.items() if reason]
     return "\n".join([*lines, f"  next: ansible-playbook -i {shlex.quote(path)} quorum.etcd.site --check"])

@@ -40,7 +40,7 @@ class ActionModule(Action):
                 for name, option in argument_spec().items()
             }
             _validated, arguments = self.validate_argument_spec(argument_spec=spec)
-            text = " ".join(map(str, problems_of(arguments))) or missing_options(arguments)
+            text = " ".join(map(str, validate_options(arguments))) or missing_options(arguments)
             if text:
                 raise InvalidInput(text)
             schedule = schedule_of(arguments)
@@ -70,7 +70,7 @@ def schedule_of(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     }
 
 
-def problems_of(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
+def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
     """Yield a validation error for each invalid option value. The values are written into systemd units."""
     for problem in backup.check_schedule(*(options[name] for name in ("every", "log_every", "keep", "path"))):
         yield dataclasses.replace(problem, subject="path") if problem.subject == "dir" else problem

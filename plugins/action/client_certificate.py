@@ -27,9 +27,9 @@ from ..plugin_utils._controller_state.tls.directory import CLIENTS, directory_of
 if t.TYPE_CHECKING:
     from cryptography import x509
 
-_LONGEST_USER = 64  # the X.509 limit for a common name
-_FILES = ("path", "owner", "group")
-_INTERNAL = ("texts", "public_keys")  # keys of the module's result that the user does not see
+_MAX_USER_BYTES = 64  # the X.509 limit for a common name
+_FILE_OPTIONS = ("path", "owner", "group")
+_INTERNAL_RESULT_KEYS = ("texts", "public_keys")  # keys of the module's result that the user does not see
 
 
 class ActionModule(Action):
@@ -40,14 +40,14 @@ class ActionModule(Action):
         documented = yaml_load(DOCUMENTATION)["options"]
         required = [("state", "present", ["authority"])]
         arguments = self.validate_argument_spec(argument_spec=documented, required_if=required)[1]
-        options = {name: arguments[name] for name in _FILES if arguments[name]}
+        options = {name: arguments[name] for name in _FILE_OPTIONS if arguments[name]}
         options["group_reads"] = bool(arguments["group"])
         if arguments["state"] == "absent":
             names = [f"{arguments['file']}.crt", f"{arguments['file']}.key", arguments["ca_file"]]
             result = self.call("certificate_files", {**options, "absent": names}, variables)
         else:
             result = self._present(options, arguments, variables)
-        return {name: value for name, value in result.items() if name not in _INTERNAL}
+        return {name: value for name, value in result.items() if name not in _INTERNAL_RESULT_KEYS}
 
     def _present(
         self, options: dict[str, t.Any], arguments: t.Mapping[str, t.Any], variables: dict[str, t.Any]
@@ -116,8 +116,8 @@ def check(user: str, names: t.Iterable[str], file: str, ca_file: str) -> None:
     :raises InvalidInput: the user name is too long, a name is not a host name or IP address, or the certificate and the
         CA have the same file name.
     """
-    if len(user.encode()) > _LONGEST_USER:
-        raise InvalidInput(f"user: the user name in a certificate is limited to {_LONGEST_USER} bytes in UTF-8.")
+    if len(user.encode()) > _MAX_USER_BYTES:
+        raise InvalidInput(f"user: the user name in a certificate is limited to {_MAX_USER_BYTES} bytes in UTF-8.")
     for name in names:
         if not certificate_name(name):
             raise InvalidInput(f"names: {name!r} is not a valid host name or IP address.")

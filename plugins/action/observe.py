@@ -25,14 +25,25 @@ from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_op
 from ..plugin_utils._pipeline.restore_source import moment_to_restore
 
 # The options of this action. All other options are passed to the module.
-_OWN = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
+_ACTION_OPTIONS = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
 # The spec fields that are passed to the module under the same name, and all fields that its options depend on.
-_SAME = (
+_PASSED_FIELDS = (
     *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
     *("version", "backup_dir", "cluster", "former_data_dir"),
 )
 NEEDED = (
-    *(*_SAME, "install", "release", "settings", "user", "auth_user", "restore", "client_port", "peer_port", "firewall"),
+    *(
+        *_PASSED_FIELDS,
+        "install",
+        "release",
+        "settings",
+        "user",
+        "auth_user",
+        "restore",
+        "client_port",
+        "peer_port",
+        "firewall",
+    ),
     *("python_client", "python_requirements", "reached_at", "failover_to"),
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
@@ -62,7 +73,9 @@ class ActionModule(ValidatingAction):
 
         :raises InvalidInput: the option ``spec`` refers to an undefined variable.
         """
-        spec, earlier, restic, installs_client, validated, for_status = (options.pop(name, None) for name in _OWN)
+        spec, earlier, restic, installs_client, validated, for_status = (
+            options.pop(name, None) for name in _ACTION_OPTIONS
+        )
         computed = variables.get(spec, {})
         result: Result = {}
         if validated:
@@ -107,7 +120,7 @@ class ActionModule(ValidatingAction):
         names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
         by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names
         # A generator: names are only looked up for hosts whose members have no address yet.
-        reached_at = (address for name in names for address in addresses_of(name, by_name=by_ssh))
+        reached_at = (address for name in names for address in resolve_addresses(name, by_name=by_ssh))
         return unset_address(server, reached_at)
 
     def _options(self) -> Result:
@@ -174,7 +187,7 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
     settings, client = spec.get("settings") or {}, spec.get("python_client")
     contained = spec.get("deployment") in CONTAINERS
     options = {
-        **{name: spec.get(name) for name in _SAME},
+        **{name: spec.get(name) for name in _PASSED_FIELDS},
         **connect_options(spec),
         "wal_dir": settings.get("wal-dir") or f"{spec.get('data_dir')}/member/wal",
         "owner": spec.get("user"),
@@ -193,7 +206,7 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
     return {name: value for name, value in options.items() if value not in (None, "")}
 
 
-def addresses_of(host: str, *, by_name: bool) -> tuple[str, ...]:
+def resolve_addresses(host: str, *, by_name: bool) -> tuple[str, ...]:
     """Return the IP addresses of a host as the controller resolves them, or an empty tuple on failure.
 
     :param by_name: whether to look up host names. If false, only an IP address gives a result.

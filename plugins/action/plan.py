@@ -70,19 +70,21 @@ class ActionModule(Action):
         if not arguments["client_installed"] and any(host.client_missing for host in run.hosts):
             waiting = {host: former["hosts"].get(host, {}) for host in variables["ansible_play_batch"]}
             return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": former["client_urls"]}
-        texts, warned = keep_out(directories_of(run.hosts), inventory_sources(variables), check_mode=run.check_mode)
-        for directory, variable in directories_of(run.hosts).items():
+        texts, warned = keep_out(
+            controller_directories(run.hosts), inventory_sources(variables), check_mode=run.check_mode
+        )
+        for directory, variable in controller_directories(run.hosts).items():
             if variable == "etcd_backup_fetch_dir" and not run.check_mode:
                 ignore_earlier_snapshots_in_git(directory)
-        parts, client_urls = strangers(run.hosts, variables), dict(former["client_urls"])
+        parts, client_urls = refuse_unlisted_hosts(run.hosts, variables), dict(former["client_urls"])
         for name, members in clusters.items():
-            number = round_of(members, former["hosts"]) if arguments["again"] else 0
+            number = count_previous_plans(members, former["hosts"]) if arguments["again"] else 0
             if number is None:
                 continue
             try:
                 planned = plan_cluster(name, run, number)
             except Exception as error:  # noqa: BLE001 - a mistake in one cluster must not end the run for others
-                parts.update(refused(name, members, error, again=number > 0))
+                parts.update(refusal_results(name, members, error, again=number > 0))
             else:
                 parts.update(planned.parts)
                 client_urls.update(planned.client_urls)
@@ -131,13 +133,13 @@ class ActionModule(Action):
         )
 
 
-def directories_of(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
+def controller_directories(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
     """Map each TLS or backup directory that the hosts use on the controller to the name of its variable."""
     specs, names = [host.spec for host in hosts if host.spec], ("tls_dir", "backup_fetch_dir")
     return {str(spec[name]): f"etcd_{name}" for spec in specs for name in names if spec.get(name)}
 
 
-def strangers(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
+def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
     """Return a failed result for each observed host of the play that is not in ``etcd_hosts``."""
     known, hostvars = {host.known.host for host in hosts}, variables["hostvars"]
     return {
@@ -147,7 +149,7 @@ def strangers(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> 
     }
 
 
-def round_of(members: t.Iterable[PlayHost], former: Parts) -> int | None:
+def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | None:
     """Return how many plans this run has already made for a cluster.
 
     Return ``None`` if no member has been observed again since the last plan, so that no new plan is needed.
@@ -161,7 +163,7 @@ def round_of(members: t.Iterable[PlayHost], former: Parts) -> int | None:
     return None
 
 
-def refused(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
+def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
     """Return a failed result for each host of a cluster that could not be planned.
 
     The first host's message has the full reasons, and the other hosts' messages refer to that host.

@@ -50,17 +50,23 @@ def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars
     """
     registries, dns_hosts = set(arguments["registries"]), set(arguments["dns_hosts"])
     places, notes = [], []
-    allowing = {_key(host, registries) for host in hosts for spec in [read_spec(host)] if spec and spec.allow_downtime}
+    allowing = {
+        _cluster_title(host, registries) for host in hosts for spec in [read_spec(host)] if spec and spec.allow_downtime
+    }
     for host in hosts:
         known, observed = host.known, host.observed
         if observed is None:
             notes.append(f"  note: {known.host} {host.absent}, and does not reboot")
             continue
-        key = _key(host, registries)
+        key = _cluster_title(host, registries)
         groups = [] if known.host in arguments["without_members"] else [Group(key, key in allowing)]
         if known.host in dns_hosts:
             groups.append(Group("DNS servers", is_cluster=False))
-        by_hand = _by_hand(host, observed) if _is_controller(observed, raw_variables(hostvars, known.host)) else ""
+        by_hand = (
+            _manual_reboot_command(host, observed)
+            if _is_controller(observed, raw_variables(hostvars, known.host))
+            else ""
+        )
         places.append(Place(known.host, known.name, known.machine, tuple(groups), observed, by_hand))
     names = {name for place in places for name in (place.host, place.name)} | {ALL}
     unknown = sorted(set(arguments["selected"]) - names)
@@ -83,7 +89,7 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
     return bool(system.boot_id) and system.boot_id == boot_id() and system.pid_namespace in (MACHINE, pid_namespace())
 
 
-def _by_hand(host: PlayHost, observed: ObservedHost) -> str:
+def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
     """Return the command that an operator runs on the machine to reboot it manually."""
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
@@ -92,7 +98,7 @@ def _by_hand(host: PlayHost, observed: ObservedHost) -> str:
     return command if files.away else f"{command} (run quorum.etcd.site first)"
 
 
-def _key(host: PlayHost, registries: t.Container[str]) -> str:
+def _cluster_title(host: PlayHost, registries: t.Container[str]) -> str:
     """Return the title of a host's cluster, which is ``cluster NAME`` or, for a discovery service, ``registry NAME``.
 
     The prefix is needed because a discovery service may have the same name as the cluster that uses it.

@@ -35,7 +35,7 @@ from ..plugin_utils._reports.remedies.inventory import Inventory
 
 # A notice is sent again with each notification. It is resolved when a playbook has fixed the problem, or expires this
 # long after the last notification.
-NOTICE_LIFE = dt.timedelta(hours=1)
+NOTICE_LIFETIME = dt.timedelta(hours=1)
 
 
 class ActionModule(Action):
@@ -103,13 +103,13 @@ def answer(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, ch
             if not reason:
                 reason, playbook = needs_person(inventory.status(remedy.cluster))
                 command = inventory.command(remedy.cluster, playbook) if reason else command
-            reason = reason or carry_out(inventory, remedy, command, check=check)
+            reason = reason or run_remedy(inventory, remedy, command, check=check)
             if reason:
                 notices[remedy.cluster] = notice(remedy, reason, shlex.join(command))
     return notices
 
 
-def carry_out(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
+def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
     """Run the remedy's playbook, and return why it failed, or an empty string on success.
 
     The attempt and its outcome are recorded. With ``check``, the playbook runs in check mode and nothing is recorded.
@@ -139,7 +139,7 @@ def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
             "labels": {"alertname": "etcdNeedsPerson", "cluster": cluster, "severity": "critical"},
             "annotations": {"summary": text.partition("\n")[0], "description": text},
             "startsAt": now.isoformat(),  # otherwise Alertmanager shows the end time as the start time
-            "endsAt": (now + NOTICE_LIFE if text else now).isoformat(),
+            "endsAt": (now + NOTICE_LIFETIME if text else now).isoformat(),
         }
         for cluster, text in notices.items()
     ]

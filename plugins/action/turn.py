@@ -25,7 +25,7 @@ from ..plugin_utils._planner.refusals import Refusals
 
 _WITHOUT_LOGIN = ("certificate_files", "proxy")  # all other modules talk to etcd
 _REGISTERED = "__etcd_result"  # the variable in which the role registers the result of a turn
-_RETURN_AFTER = 5.0  # seconds after which a server that cannot start has usually failed
+_FIRST_WAIT_SECONDS = 5.0  # seconds after which a server that cannot start has usually failed
 
 
 class ActionModule(TransferringAction):
@@ -50,7 +50,7 @@ class ActionModule(TransferringAction):
         calls = take_turn(
             host_plan,
             decode(Step, planned),
-            timing_of(planned, active, phase=arguments["phase"], last=arguments["last"]),
+            step_timing(planned, active, phase=arguments["phase"], last=arguments["last"]),
             discovery=token.get("environment") or {},
             secrets={"ETCD_DISCOVERY_PASSWORD": secret} if secret and spec["discovery_user"] else {},
             sign=self._signer(host_plan, variables) if planned["action"] == CERTIFY else None,
@@ -152,7 +152,7 @@ def active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], pl
     }
 
 
-def timing_of(planned: t.Mapping[str, t.Any], active: t.Container[str], *, phase: str, last: bool) -> Timing:
+def step_timing(planned: t.Mapping[str, t.Any], active: t.Container[str], *, phase: str, last: bool) -> Timing:
     """Return how a step waits for servers that need each other to become healthy.
 
     The first wait returns after a few seconds. By then it is known which servers have failed, and whether enough
@@ -165,6 +165,6 @@ def timing_of(planned: t.Mapping[str, t.Any], active: t.Container[str], *, phase
     return Timing(
         simultaneous=planned["simultaneous"],
         phase=phase,
-        return_after=_RETURN_AFTER if planned["enough"] and not last else 0.0,
+        return_after=_FIRST_WAIT_SECONDS if planned["enough"] and not last else 0.0,
         failed_peers=failed if last and too_few else (),
     )

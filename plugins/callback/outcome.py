@@ -13,7 +13,8 @@ description:
   - Writes a JSON file when the run ends. C(outcome) is V(unchanged), V(changed), V(pending) (a run with C(--check)
     found changes to make), V(refused) (a preflight check failed) or V(failed).
   - C(time) is when the run ended, in seconds since the epoch. C(changed), C(failed) and C(unreachable) are lists of
-    hosts. C(refusals) lists the refusals of all clusters, and C(errors) has the message of each host that failed for another reason.
+    hosts. C(refusals) lists the refusals of all clusters, and C(errors) has the message of each host that failed for
+    another reason.
   - C(mixed) has an entry for each cluster name whose hosts belong to several etcd clusters, as found by
     C(quorum.etcd.status). The entry lists those clusters, each with its C(hosts) and its C(id), which is empty if it is
     unknown.
@@ -44,10 +45,10 @@ from ansible.plugins.callback import CallbackBase
 from ..module_utils._machine.files import remove_file, write_whole
 from ..plugin_utils._ansible.compat import command_line_option, read_task_outcome
 
-_MODE = 0o644
+_FILE_MODE = 0o644
 
 
-def mixed(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
+def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
     """Return the cluster names in a status result whose hosts belong to several etcd clusters.
 
     Each name maps to a list with the ``id`` and the ``hosts`` of each of those clusters.
@@ -124,10 +125,10 @@ class CallbackModule(CallbackBase):
         """Record which cluster names ``quorum.etcd.status`` found to span several clusters."""
         outcome = read_task_outcome(result)
         if outcome.action == "quorum.etcd.status":
-            self._mixed = mixed(outcome.result)
+            self._mixed = find_mixed_clusters(outcome.result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the outcome file."""
         content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
-        write_whole(self._path, json.dumps(content, indent=2) + "\n", _MODE)
+        write_whole(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

@@ -48,8 +48,8 @@ from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._ansible.compat import LookupFailed, command_line_option, flatten_terms
 
-_NO_RUN = ("syntax", "listhosts", "listtasks", "listtags")
-_DEFAULT = "/etc/ansible/hosts"
+_LIST_ONLY_OPTIONS = ("syntax", "listhosts", "listtasks", "listtags")
+_DEFAULT_INVENTORY = "/etc/ansible/hosts"
 
 
 class LookupModule(LookupBase):
@@ -80,7 +80,7 @@ def _require(
     """
     hosts = set(groups.get("all", ()))
     others = {host for group in instead for host in groups.get(group, ())}
-    if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _NO_RUN)):
+    if groups.get(name) or (hosts and hosts <= others) or any(map(command_line_option, _LIST_ONLY_OPTIONS)):
         return
     raise LookupFailed(f"Nothing was done: {_reason(name, sources, hosts)}")
 
@@ -88,7 +88,7 @@ def _require(
 def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
     """Return a message that explains why the group has no hosts, and how to correct the inventory."""
     missing = [source for source in sources if "," not in source and not os.path.exists(source)]
-    if [source for source in missing if source != _DEFAULT]:
+    if [source for source in missing if source != _DEFAULT_INVENTORY]:
         return f"the inventory {', '.join(missing)} does not exist. Correct its name after -i or in ansible.cfg."
     if missing or not sources:
         return "there is no inventory. Name it with -i, or with the setting inventory in ansible.cfg."

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.backup_schedule import problems_of
+from ansible_collections.quorum.etcd.plugins.action.backup_schedule import validate_options
 from ansible_collections.quorum.etcd.plugins.modules.backup_schedule import argument_spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -33,7 +33,7 @@ OPTIONS = {**DEFAULTS, "service": "etcd", "config_dir": "/etc/etcd-backup", "eve
     ],
 )
 def test_what_units_cannot_use_is_refused(option: str, value: object, valid: bool) -> None:
-    problems = [problem.subject for problem in problems_of({**OPTIONS, option: value})]
+    problems = [problem.subject for problem in validate_options({**OPTIONS, option: value})]
     assert problems == ([] if valid else [option])
 
 
@@ -41,6 +41,6 @@ def test_a_path_that_is_not_absolute() -> None:
     tried(
         "action/backup_schedule.py",
         "Begin it with /.",
-        lambda: list(problems_of({**OPTIONS, "data_dir": "srv/etcd"})),
-        lambda: list(problems_of({**OPTIONS, "data_dir": "/srv/etcd"})),
+        lambda: list(validate_options({**OPTIONS, "data_dir": "srv/etcd"})),
+        lambda: list(validate_options({**OPTIONS, "data_dir": "/srv/etcd"})),
     )

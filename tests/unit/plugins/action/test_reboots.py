@@ -89,4 +89,4 @@ def test_the_command_is_one_that_the_host_has(
     deployment: str, service: str, files: ObservedFiles, command: str
 ) -> None:
     host = PlayHost(KnownHost("a", "etcd", "a", "a"), spec={"deployment": deployment})
-    assert reboots._by_hand(host, observed(service, files)) == command
+    assert reboots._manual_reboot_command(host, observed(service, files)) == command

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule, timing_of
+from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule, step_timing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
@@ -219,7 +219,7 @@ def test_servers_only_wait_while_enough_can_start(
 ) -> None:
     planned = {"hosts": list("abc"), "enough": enough, "simultaneous": True}
     expected = Timing(True, "wait", return_after, tuple(failed_peers))
-    assert timing_of(planned, active, phase="wait", last=last) == expected
+    assert step_timing(planned, active, phase="wait", last=last) == expected
 
 
 def test_a_rehearsal_says_that_a_restore_installs_the_release_of_a_moment() -> None:
@@ -228,4 +228,4 @@ def test_a_rehearsal_says_that_a_restore_installs_the_release_of_a_moment() -> N
     turn._task.check_mode = True
     result = turn.run(task_vars=variables(Step("etcd1", "restore_keys", "x", options={"snapshot": "/a"})))
     assert result["needs"] == needs
-    assert "no /opt/etcd/3.7.3 yet" in result["warnings"][0]
+    assert "lacks /opt/etcd/3.7.3" in result["warnings"][0]

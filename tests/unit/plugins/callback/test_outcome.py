@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from ansible.executor.stats import AggregateStats
 
-from ansible_collections.quorum.etcd.plugins.callback.outcome import mixed, summary
+from ansible_collections.quorum.etcd.plugins.callback.outcome import find_mixed_clusters, summary
 
 CACHE = Path(__file__).resolve().parents[4] / ".cache"
 REFUSAL = {"code": "member-data-lost", "subject": "a", "reason": "a has lost its data", "remedy": "Replace it."}
@@ -62,7 +62,9 @@ def test_a_refusal_that_all_hosts_of_a_cluster_report_is_listed_once() -> None:
 def test_hosts_that_are_in_several_clusters() -> None:
     parts = [{"id": "c1", "rows": [{"host": "a"}, {"host": ""}]}, {"id": "", "rows": [{"host": "b"}]}]
     clusters = [{"name": "events", "parts": []}, {"name": "etcd", "parts": parts}]
-    assert mixed({"clusters": clusters}) == {"etcd": [{"id": "c1", "hosts": ["a"]}, {"id": "", "hosts": ["b"]}]}
+    assert find_mixed_clusters({"clusters": clusters}) == {
+        "etcd": [{"id": "c1", "hosts": ["a"]}, {"id": "", "hosts": ["b"]}]
+    }
 
 
 PLAY = """\

@@ -114,7 +114,7 @@ def test_a_killed_run_is_run_again(sides: Cluster, tmp_path: Path) -> None:
     """While members restart with open ports, once the votes have changed, and while the former voters join again."""
     points = (
         Point("the second member restarts", text="Take turn", times=2, modules=True),
-        Point("the votes have changed", text="Plan what is left", modules=True),
+        Point("the votes have changed", text="Plan the remaining steps", modules=True),
         Point("the second member joins", text="Take turn", times=2, modules=True),
     )
     to = other_side(sides)

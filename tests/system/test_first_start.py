@@ -65,7 +65,7 @@ def test_a_host_with_dnf_lacks_a_repository(make_cluster: MakeCluster) -> None:
     host = cluster.hosts["etcd1"]
     host.run(ROCKY)
     run = cluster.site(fails=True)
-    assert "Its package is in EPEL: enable that on the host, or put the program into /usr/local/bin" in run.messages
+    assert "Its package is in EPEL: enable that on the host, or put the binary into /usr/local/bin" in run.messages
     assert not host.run("ls -d /etc/etcd 2>/dev/null || true"), "no server was started"
     host.run(ADD_PACKAGE)
     cluster.site()

@@ -34,7 +34,7 @@ def test_a_restore_installs_what_the_moment_needs(cluster: Cluster) -> None:
     host.run("rm -r /opt/etcd/3.7.3")
     keys: dict[str, t.Any] = {"etcd_restore": moment, "etcd_restore_keys": "/app/"}
     rehearsal = cluster.play(RESTORE, "--check", **keys)
-    assert "The rehearsal ends here" in rehearsal.output
+    assert "The test restore ends here" in rehearsal.output
     assert not host.run("ls -d /opt/etcd/3.7.3 2>/dev/null || true")
     assert "1 created: /app/color" in cluster.play(RESTORE, **keys).output
     assert not cluster.site().changes

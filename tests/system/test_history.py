@@ -72,7 +72,7 @@ def test_a_mistake_at_night(cluster: Cluster, tmp_path: Path, monkeypatch: pytes
     write_as(cluster, "ann", f"put /app/a {SECRET}", "put /app/b 2", "put /app/c 3", "put /app/$'\\e[2J' 4")
     write_as(cluster, "bob", "del /app/ --prefix")
     run = cluster.play(HISTORY, etcd_history_keys="/app/", etcd_history_since=str(began))
-    assert re.search(r"cluster etcd: 5 changes below /app/ from .*, from the log on etcd\d", run.output)
+    assert re.search(r"cluster etcd: 5 changes below /app/ from .*, from the WAL archive on etcd\d", run.output)
     assert re.search(r"[\d:.]+ +\d+ +/app/a created, 10 B +ann +etcd1\n", run.output)
     assert re.search(r"/app/\\x1b\[2J created", run.output)
     assert re.search(r"4 keys deleted, below /app/ +bob +etcd1\n", run.output)

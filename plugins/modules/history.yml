@@ -67,7 +67,7 @@ RETURN:
     description: The printed table, without values.
     returned: with O(history)
     type: str
-    sample: "cluster etcd: 1 change below /app/ from 2026-12-21 02:00:00 to 14:10:03 CET, from the log on etcd2"
+    sample: "cluster etcd: 1 change below /app/ from 2026-12-21 02:00:00 to 14:10:03 CET, from the WAL archive on etcd2"
   changes:
     description: The changes with the corrected times, in the format of RV(quorum.etcd.history_info#module:changes).
     returned: with O(history), without O(values)

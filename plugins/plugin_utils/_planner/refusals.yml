@@ -365,7 +365,7 @@ Hosts:
     page: |
       A machine that needs a reboot also runs an etcd server that is not part of this run. That server may belong to
       another cluster, which could lose its quorum. Run without `--limit`, or add the member to the inventory. If the
-      member is in a separate inventory, run [`etcd-away --reboot`](operations.md#reboots-by-other-programs) on the
+      member is in a separate inventory, run [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) on the
       machine, which checks the quorum of every cluster there.
     reason: >-
       the machine of {subject} also runs an etcd server that is not part of this run ({others}), and the quorum of that
@@ -428,7 +428,7 @@ Data:
     page: |
       A member's data was deleted, or its disk is not mounted. The run does not start a member without its data, because
       the member could contradict its earlier votes. Mount or repair the disk. If the data is lost, run with
-      `-e etcd_replace_members=NAME`. If [`etcd_replace_lost`](operations.md#replace-a-member-that-lost-its-disk) is
+      `-e etcd_replace_members=NAME`. If [`etcd_replace_lost`](membership.md#replace-a-member-that-lost-its-disk) is
       set, the message says why the member was not replaced automatically.
     member:
       reason: >-
@@ -523,7 +523,7 @@ Data:
   data-dir-changed:
     page: |
       `etcd_data_dir` of an existing member has changed, but the run
-      [cannot move the data there](operations.md#give-a-member-another-disk). The message gives the cause: there is too
+      [cannot move the data there](membership.md#give-a-member-another-disk). The message gives the cause: there is too
       little space, the target contains other files, a file system is not mounted, or another tool still runs the
       server. Fix the cause, or restore the previous value.
     reason: "the data of {subject} cannot move from {path} to {target}: {problem}"
@@ -844,7 +844,7 @@ Members that join, move or leave:
   authority-replaced:
     page: |
       A CA file was replaced, so the members would reject each other's certificates until all of them have restarted. To
-      [rotate the CA](certificates.md#change-the-certificate-authority), first install a file with both the old and the
+      [rotate the CA](certificates.md#rotate-your-own-ca), first install a file with both the old and the
       new CA, then the new certificates, and then the new CA alone. Run the playbook after each step.
     restart:
       reason: >-
@@ -1013,7 +1013,7 @@ TLS:
     page: |
       `etcd_tls` was changed to `true` while clients connect without TLS, or to `false` while they connect with TLS.
       First set it to `optional`, so that the members accept both kinds of connections. Then reconfigure the clients,
-      and set the final value ([details](tls.md#change-a-running-cluster-to-tls)).
+      and set the final value ([details](tls.md#enable-tls-on-a-running-cluster)).
 
       The run is also refused if clients use TLS without a client certificate, and the members would start to require
       client certificates (mTLS). Give each application a certificate, and run once with `-e etcd_allow_downtime=true`.
@@ -1031,7 +1031,7 @@ TLS:
       The members trust a CA that is not in `etcd_tls_dir`, or another controller has started to create the cluster.
       Copy the directory from the controller that set up the cluster, or point `etcd_tls_dir` to it. AWX and CI jobs
       that start from a fresh checkout can pass the contents of the files in
-      [`etcd_tls_authorities`](tls.md#the-directory-of-the-authorities).
+      [`etcd_tls_authorities`](tls.md#the-ca-directory).
 
       If the directory is lost, run once with `-e etcd_tls_new_authority=true`. If a different directory, such as an old
       copy, is at that path, move it aside first.

@@ -74,7 +74,7 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
     if verdict.downtime:
         forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])
     forecast = forecast.with_messages(_warn_of_unreachable_members(view, forecast, step.member_id))
-    turn_reason = "writes stop during the restart" if verdict.downtime else "the cluster can spare it"
+    turn_reason = "writes stop during the restart" if verdict.downtime else "the quorum holds without it"
     return _add_restart(forecast, desired, step, turn_reason)
 
 

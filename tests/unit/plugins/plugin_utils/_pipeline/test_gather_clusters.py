@@ -145,7 +145,7 @@ def test_each_release_is_installed_from_its_own_sources(variable: str, deploymen
     given = {variable: [trust_as_template("mirror.example/{{ etcd_version }}")], "etcd_deployment": deployment}
     shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, "3.5.35").items()}
     cluster = known_to_the_plan(shown, etcd_version="3.7.3", **given)
-    turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the cluster can spare it"),)
+    turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the quorum holds without it"),)
     releases = new_releases(desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False)
     found = [(release["version"], release["sources"]) for release in releases]
     assert found == [(version, [f"mirror.example/{version}"]) for version in ("3.6.16", "3.7.3")]

@@ -197,7 +197,7 @@ def test_warnings_match_the_final_order() -> None:
     """With the unhealthy member first, the cluster can spare the other one."""
     scene = Scene().more(4).change(1, local=UNHEALTHY).set_desired(2, settings={"ETCD_SNAPSHOT_COUNT": "5"})
     made = scene.plan(allow_downtime=True)
-    assert [turn.reason for turn in made.turns][-1] == "the cluster can spare it"
+    assert [turn.reason for turn in made.turns][-1] == "the quorum holds without it"
     assert made.warnings == ()
 
 

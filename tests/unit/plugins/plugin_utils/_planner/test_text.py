@@ -20,7 +20,7 @@ def test_text_of_turns_and_changes() -> None:
         "converge",
         (
             Turn((Step("etcd3", "start", "is down", (COUNT,)),), "nothing that serves is stopped"),
-            Turn((Step("etcd1", "restart", "runs with different settings", (COUNT,)),), "the cluster can spare it"),
+            Turn((Step("etcd1", "restart", "runs with different settings", (COUNT,)),), "the quorum holds without it"),
         ),
     )
     assert plan_text(made, ["mind this"]).splitlines() == [
@@ -29,7 +29,7 @@ def test_text_of_turns_and_changes() -> None:
         "  turn 1: nothing that serves is stopped",
         "    etcd3: start (is down)",
         "      ETCD_SNAPSHOT_COUNT: (none) → 5",
-        "  turn 2: the cluster can spare it",
+        "  turn 2: the quorum holds without it",
         "    etcd1: restart (runs with different settings)",
         "      ETCD_SNAPSHOT_COUNT: (none) → 5",
     ]

@@ -48,7 +48,7 @@ with tempfile.TemporaryFile() as output:
 """
 _COMPLETE = """
 import sys
-from ansible_collections.quorum.etcd.plugins.module_utils._instance import wal
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
 print(wal.last_entry(sys.argv[1]), wal.complete(sys.argv[1]))
 """
 

@@ -667,6 +667,9 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         keep_certificates=params["keep_certificates"],
         delete=_datadir.delete if params["delete_data"] else None,
     )
+    # A host that keeps its certificates gets a new server, which starts the dependents again.
+    if context.dependents is not None and not (module.check_mode or params["keep_certificates"]):
+        context.dependents.forget()
     return UpdateResult(actions=actions, member_id=data.member_id)
 
 

@@ -23,6 +23,8 @@ from .._machine.files import read_text, written_at
 from .._machine.reboot import drained_until
 from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
 from . import containers as _containers
+from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
+from .dependents import Dependents
 from .service import Service, write_text
 
 _EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
@@ -49,6 +51,7 @@ class SystemdService(Service):
         "ExecStart",
         "DropInPaths",
         "FragmentPath",
+        *DEPENDENT_PROPERTIES,
     )
 
     def __init__(self, name: str, run: RunCommand, *, root: str = "/") -> None:
@@ -60,6 +63,7 @@ class SystemdService(Service):
         self._run = run
         self._manager_runs = os.path.isdir(os.path.join(root, "run/systemd/system"))
         self._images: dict[int, str] = {}
+        self.dependents = Dependents(name, run, root=root)
 
     def observed(self) -> ObservedService:
         """Return the state of the unit. This takes a single systemctl call, unless a start is queued.
@@ -106,6 +110,10 @@ class SystemdService(Service):
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
         """Return the units whose jobs a start would wait for, once the unit file has the text ``desired_unit``."""
         return blocking_units(self._unit, self._run, desired_unit=desired_unit) if self._manager_runs else ()
+
+    def list_dependents(self) -> tuple[str, ...]:
+        """Return the running units that systemd would stop together with this unit."""
+        return self.dependents.find_running(self._show()) if self._manager_runs else ()
 
     def observe(self, pid: int) -> ObservedProcess | None:
         """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
@@ -195,6 +203,7 @@ class SystemdService(Service):
     def stop(self) -> None:
         if not self._manager_runs:
             return
+        self.dependents.record(self._show())
         code, _out, problem = self._run(["systemctl", "stop", self._unit])
         if code:
             observed = self.observed()
@@ -255,7 +264,10 @@ class SystemdService(Service):
         """
         self._require_manager()
         self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
+        if verb == "restart":  # systemd restarts the dependents, but only if the server starts
+            self.dependents.record(self._show())
         self._systemctl(verb, "--no-block")
+        self.dependents.start()
 
     def _systemctl(self, verb: str, *options: str) -> str:
         """Run a systemctl command for this unit and return its output. Raise ``ServiceError`` if it fails."""

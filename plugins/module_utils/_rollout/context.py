@@ -25,6 +25,7 @@ from .._core.model import (
     fill,
 )
 from .._data_directory.catching_up import Usage, usage_of
+from .._deployment.dependents import Dependents
 from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.startup_files import OnHost
@@ -84,6 +85,7 @@ class Context(ClusterAccess):
     untrusted: t.Callable[[t.Iterable[Member], t.Mapping[str, str], OnHost], dict[str, str]] = untrusted
     usage_of: t.Callable[[int], Usage] = usage_of
     blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
+    dependents: Dependents | None = None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -60,6 +60,7 @@ def build_context(
         listeners=process.listeners,
         keepers=Keepers(service, run),
         blocking_units=service.blocking_units if isinstance(service, AdoptableService) else lambda _unit: (),
+        dependents=service.dependents if isinstance(service, AdoptableService) else None,
         programs=Programs(engine_of(instance, run), run),
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )

@@ -162,6 +162,7 @@ class Wait:
                     timeout = min(timeout * 2, CHECK_TIMEOUT_SECONDS)
                     # it may have exited right after it answered
                     if done and self.context.observe(process.pid) is not None:
+                        self._finish_dependents()
                         return process, answer
                     reason = "it exited again" if done else answer
                     if not rejection.check(process) and is_silent:
@@ -207,6 +208,10 @@ class Wait:
             remedy="Run again once that has finished. `systemctl list-jobs` shows the queue.",
             temporary=True,
         )
+
+    def _finish_dependents(self) -> None:
+        if self.context.dependents is not None:
+            self.context.dependents.finish()
 
     def _waiting_for(self, awaited: str) -> Waiting:
         """Start a new ``start_timeout`` period. ``awaited`` names what is being waited for."""

@@ -35,6 +35,7 @@ class AdoptableService(Service):
     ) -> None:
         self.name = systemd.name
         self.path = systemd.path
+        self.dependents = systemd.dependents
         self._systemd = systemd
         self._supervisors = Keepers(systemd, run)
         self._run = run
@@ -106,6 +107,9 @@ class AdoptableService(Service):
 
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
         return self._systemd.blocking_units(desired_unit)
+
+    def list_dependents(self) -> tuple[str, ...]:
+        return self._systemd.list_dependents()
 
     def enable(self) -> bool:
         return self._systemd.enable()

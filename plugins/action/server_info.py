@@ -6,10 +6,21 @@
 
 from __future__ import annotations
 
-from ..plugin_utils._ansible.action import ModuleAction
+from ..plugin_utils._ansible.action import ModuleAction, Result
+from ..plugin_utils._ansible.inventory_addresses import name_addresses
 
 
 class ActionModule(ModuleAction):
     """An action that passes its options to the module, and filters the result."""
 
     module = "server_info"
+
+    def act(self, options: Result, variables: Result) -> Result:
+        """Run the module, and name the remote clients that are inventory hosts."""
+        result = super().act(options, variables)
+        clients = ((result.get("server") or {}).get("clients") or {}).get("incoming") or ()
+        remote = [client for client in clients if not client["local"]]
+        hosts = name_addresses(variables, {client["address"] for client in remote}) if remote else {}
+        for client in remote:
+            client["host"] = hosts.get(client["address"], "")
+        return result

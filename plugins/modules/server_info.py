@@ -997,6 +997,81 @@ server:
       elements: str
       version_added: 1.1.0
       sample: []
+    clients:
+      description:
+        - The established TCP connections to the client ports of the server, at the time of the observation.
+        - V(null) if the server is not running, or if the remote user may not see the server's sockets.
+      type: dict
+      version_added: 1.1.0
+      contains:
+        incoming:
+          description:
+            - Up to 100 clients of this server. Local clients come first, then the clients with the most connections.
+            - The server itself, this module and the backup units of the collection are left out.
+          type: list
+          elements: dict
+          contains: &client
+            address:
+              description: The IP address of the client. Behind NAT or a proxy, this is the address of the proxy.
+              type: str
+              sample: 192.0.2.21
+            server_address:
+              description: The IP address that the client has dialed. Empty if a container's network hides it.
+              type: str
+              sample: 192.0.2.11
+            server_port:
+              description: The port that the client has dialed.
+              type: int
+              sample: 2379
+            connections:
+              description: The number of connections.
+              type: int
+              sample: 2
+            local:
+              description: Whether the client is a process of this host.
+              type: bool
+              sample: true
+            command:
+              description: The name of a local client's process, without its arguments.
+              type: str
+              sample: patroni
+            unit:
+              description: The systemd service of a local client that is not in a container.
+              type: str
+              sample: patroni.service
+            container:
+              description: The container of a local client, by its name in Docker or Podman, or else by its short ID.
+              type: str
+              sample: ""
+            host:
+              description: The inventory host that has the address of a remote client. Empty if there is none.
+              type: str
+              sample: ""
+        outgoing:
+          description:
+            - Up to 100 processes of this host that are connected to a client port elsewhere, such as on another member.
+            - The entries have the same keys as RV(server.clients.incoming).
+          type: list
+          elements: dict
+          contains: *client
+        own_destinations:
+          description: The addresses of other servers to which the collection's own units on this host are connected.
+          type: list
+          elements: str
+          sample: []
+        unlisted:
+          description: The number of clients that did not fit into RV(server.clients.incoming).
+          type: int
+          sample: 0
+        unlisted_connections:
+          description: The number of connections of the unlisted clients.
+          type: int
+          sample: 0
+        dependents:
+          description: The running systemd units that stop together with the server, for example due to C(Requires=).
+          type: list
+          elements: str
+          sample: [kube-apiserver.service]
     user:
       description: Whether the user O(owner) exists. Always true for a Procfile.
       type: bool

@@ -16,6 +16,7 @@ import functools
 import types
 import typing as t
 
+from .clients import ObservedClients
 from .identity import Identity
 from .version import Version
 
@@ -532,6 +533,7 @@ class ObservedHost:
     fence: t.Optional[ObservedFence] = None
     unsafe_paths: t.Tuple[UnsafePath, ...] = ()
     wal_neighbours: t.Tuple[str, ...] = ()
+    clients: t.Optional[ObservedClients] = None
 
     @property
     def unused(self) -> bool:

@@ -24,6 +24,7 @@ from .._backup.wal_archive.stored import Kept, State, kept_clusters, state_by
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
+from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.image_name import ImageName
 from .._core.model import (
@@ -64,7 +65,9 @@ from .._machine.files import inode_change_time, list_directory
 from .._machine.mounts import is_below, missing_mounts
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
+from .._unmanaged.adoptable import AdoptableService
 from . import performance as _performance
+from .clients import observe_clients
 from .fencing import check as _fence
 from .fencing.watcher import has_fencing, observe_watcher
 from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
@@ -219,7 +222,19 @@ def observe(
         fence=_observe_fence(instance, files, data, process, run),
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
+        clients=_observe_clients(service, process, local, run) if process is not None else None,
     )
+
+
+def _observe_clients(
+    service: Service, process: ObservedProcess, local: ObservedEndpoint | None, run: RunCommand
+) -> ObservedClients | None:
+    """Observe the clients of a running server, and the units that depend on its service."""
+    members = (local.members or local.last_known or ()) if local is not None else ()
+    clients = observe_clients(process, service.name, members, run)
+    if clients is None or not isinstance(service, AdoptableService):
+        return clients
+    return dataclasses.replace(clients, dependents=service.list_dependents())
 
 
 def _observe_fence(

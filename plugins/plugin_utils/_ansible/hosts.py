@@ -136,6 +136,12 @@ def known_hosts(
     return _identify(_read_records(hosts, variables["hostvars"]), variables, variables_of)
 
 
+def read_observations(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, ObservedHost]:
+    """Return the observation that this run has of each host. Hosts without an observation are left out."""
+    records = _read_records(hosts, hostvars)
+    return {host: record.observed for host, record in records.items() if record.observed is not None}
+
+
 def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRecord]:
     """Return a ``_HostRecord`` by host name, with the host's raw variables and its decoded observation.
 

@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read the established TCP connections of this machine and their owners from ``/proc``.
+
+``root`` is for tests with a recorded ``/proc``. Only root can see the sockets of other users' processes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import ipaddress
+import os
+import re
+import sys
+import typing as t
+
+from . import process as _process
+from .files import read_bytes
+
+_ESTABLISHED = "01"
+_CONTAINER_ID = re.compile(r"(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])")
+
+Endpoint = t.Tuple[str, int]
+
+
+class Socket(t.NamedTuple):
+    """One end of a connection. ``link`` is the target of the owner's file descriptor, such as ``socket:[123]``."""
+
+    local: Endpoint
+    remote: Endpoint
+    link: str
+
+
+class SocketOwner(t.NamedTuple):
+    """The process that has a socket open. ``unit`` and ``container_id`` are empty if the process is in none."""
+
+    pid: int
+    command: str
+    unit: str
+    container_id: str
+
+
+def read_network_namespace(pid: int, *, root: str = "/proc") -> str:
+    """Return the ID of a process's network namespace, or an empty string if it cannot be read."""
+    try:
+        return os.readlink(f"{root}/{pid}/ns/net")
+    except OSError:
+        return ""
+
+
+def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> list[Socket]:
+    """Return the established sockets in a process's network namespace that have one of ``ports`` at either end."""
+    suffixes = tuple(f":{port:04X}" for port in ports)
+    rows = [line.split() for table in ("tcp", "tcp6") for line in _read(f"{root}/{pid}/net/{table}").splitlines()[1:]]
+    return [
+        Socket(_parse_endpoint(row[1]), _parse_endpoint(row[2]), f"socket:[{row[9]}]")
+        for row in rows
+        if row[3] == _ESTABLISHED and (row[1].endswith(suffixes) or row[2].endswith(suffixes))
+    ]
+
+
+def read_all_sockets(ports: t.Collection[int], *, root: str = "/proc") -> dict[str, list[Socket]]:
+    """Return the result of ``read_sockets`` for each network namespace, such as those of containers."""
+    pids = {read_network_namespace(pid, root=root): pid for pid in reversed(_process.every(root=root))}
+    return {namespace: read_sockets(pid, ports, root=root) for namespace, pid in pids.items() if namespace}
+
+
+def find_owners(links: t.AbstractSet[str], *, root: str = "/proc") -> dict[str, SocketOwner]:
+    """Return the owner of each socket, by link. Of the processes that share a socket, the lowest PID is the owner."""
+    owners: dict[str, SocketOwner] = {}
+    for pid in _process.every(root=root):
+        if len(owners) == len(links):
+            break
+        owned = [link for link in _process.files(pid, root=root) if link in links and link not in owners]
+        if owned:
+            owners.update(dict.fromkeys(owned, _describe_process(pid, root)))
+    return owners
+
+
+def _describe_process(pid: int, root: str) -> SocketOwner:
+    # The machine may be a container itself.
+    outer_ids = _CONTAINER_ID.findall(_read(f"{root}/1/cgroup"))
+    ids = [found for found in _CONTAINER_ID.findall(_read(f"{root}/{pid}/cgroup")) if found not in outer_ids]
+    command = _read(f"{root}/{pid}/comm").strip()
+    return SocketOwner(pid, command, _process.systemd_unit(pid, root=root), ids[-1] if ids else "")
+
+
+def _parse_endpoint(text: str) -> Endpoint:
+    address, _colon, port = text.partition(":")
+    return _parse_address(address), int(port, 16)
+
+
+@functools.lru_cache(maxsize=1024)
+def _parse_address(digits: str) -> str:
+    """Parse 32-bit words in the machine's byte order. An IPv4 address on an IPv6 socket is returned as IPv4."""
+    words = [int(digits[start : start + 8], 16).to_bytes(4, sys.byteorder) for start in range(0, len(digits), 8)]
+    address = ipaddress.ip_address(b"".join(words))
+    return str(getattr(address, "ipv4_mapped", None) or address)
+
+
+def _read(path: str) -> str:
+    with contextlib.suppress(OSError):  # the process has exited
+        return read_bytes(path).decode(errors="replace")
+    return ""

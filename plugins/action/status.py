@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import time
 import typing as t
@@ -13,6 +14,7 @@ import typing as t
 from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import PlayHost, VariablesOf, play_hosts
+from ..plugin_utils._ansible.inventory_addresses import name_addresses
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, keep_out
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import variables_in
@@ -58,6 +60,7 @@ def statuses(
             {host.known.host: host.absent for host in members if host.observed is None},
             {host.known.host: host.known.name for host in members},
             {host.known.host: host.performance for host in members if host.performance is not None},
+            functools.partial(name_addresses, variables),
         )
         for name, members in clusters.items()
         if any(host.known.host in selected for host in members)

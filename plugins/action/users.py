@@ -6,8 +6,13 @@
 
 from __future__ import annotations
 
+import functools
+
 from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.hosts import read_observations
+from ..plugin_utils._ansible.inventory_addresses import name_addresses
 from ..plugin_utils._desired.users import list_users
+from ..plugin_utils._planner.client_impact import warn_of_changed_users
 
 _CONNECTION = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
 
@@ -22,4 +27,11 @@ class ActionModule(Action):
         if arguments["enabled"] is not None:
             options["state"] = "enabled" if arguments["enabled"] else "disabled"
         options["users"] = list_users(arguments["users"])
-        return self.call("auth", options, variables)
+        result = self.call("auth", options, variables)
+        if result.get("changed") and result.get("enabled"):
+            observed = read_observations(variables[arguments["plan"]]["members"], variables["hostvars"])
+            names = functools.partial(name_addresses, variables)
+            warnings = warn_of_changed_users(observed, names, enables_authentication=not result.get("was_enabled"))
+            if warnings:
+                result["warnings"] = [*result.get("warnings", ()), *warnings]
+        return result

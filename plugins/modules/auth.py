@@ -135,6 +135,12 @@ remedy:
   returned: failure
   type: str
   sample: Set password.
+was_enabled:
+  description: Whether authentication was enabled before the module ran.
+  returned: success
+  type: bool
+  version_added: 1.1.0
+  sample: true
 """
 
 import typing as t
@@ -181,7 +187,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
         for side, user in zip(sides.values(), shown):
             if user is not None:
                 side[options["name"]] = user
-    return {"changed": accounts.changed, "enabled": after, "diff": sides}
+    return {"changed": accounts.changed, "enabled": after, "was_enabled": before, "diff": sides}
 
 
 def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> None:

@@ -155,6 +155,13 @@ RETURN:
         type: list
         elements: str
         sample: [etcd2 (a newer kernel is installed)]
+      clients:
+        description:
+          - A summary of the connected clients. Empty if the clients of no member are known.
+          - M(quorum.etcd.server_info) returns the details.
+        type: str
+        version_added: 1.1.0
+        sample: patroni.service on db1, db2, db3; app1 (8 connections)
       fencing:
         description:
           - For a cluster in two data centers, the reasons why members are fenced, and the problems that prevent fencing

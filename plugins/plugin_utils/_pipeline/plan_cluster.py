@@ -43,6 +43,7 @@ from .._planner.plan import (
     Plan,
 )
 from .._planner.planner import members_text, plan, plan_text
+from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather, is_complete, raise_if_invalid, read_spec
 from .prepare_tls import (
     OpenDirectory,
@@ -160,7 +161,8 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
     if cluster.operation == BACKUP and not run.check_mode:
         claim_copies(specs[0].backup_fetch_dir, cluster.owner)
-    text = plan_text(cluster_plan, cluster_plan.warnings) if cluster.operation != USAGE else ""
+    notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
+    text = plan_text(cluster_plan, notes) if cluster.operation != USAGE else ""
     cluster = cluster._replace(specs=specs)
     hosts = [host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
     return _make_cluster_plan(cluster, run, text, hosts)
@@ -185,6 +187,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
+        *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
     install_only = is_install_only(run.variables)
     if secured.unfinished and not is_complete(cluster):

@@ -20,6 +20,7 @@ from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals
 from . import certificates
+from .client_ca import ClientCaChange, compare_client_cas
 from .cluster import LEAVES, Needed, needed, previous_user, trusted_by_members, trusted_everywhere
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
@@ -46,6 +47,7 @@ class Secured:
     notes: tuple[str, ...] = ()
     unfinished: bool = False
     update_notes: tuple[str, ...] = ()
+    client_ca: ClientCaChange = dataclasses.field(default_factory=ClientCaChange)
 
 
 def secure(
@@ -175,7 +177,8 @@ def _plan_tls(
     update_notes = tuple(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
     )
-    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes)
+    client_ca = compare_client_cas(trusted.get(CLIENTS, ()), trusts[CLIENTS])
+    return Secured(after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca)
 
 
 def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:

@@ -22,9 +22,11 @@ from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.restore_source import HostBackup, backups_on, newest_snapshot, own_backups
+from ..._planner.connected import NameAddresses, name_no_addresses
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
 from ..findings.findings import APPLIED, Server, findings_of
+from .clients import summarize_clients
 
 _MAX_SHOWN_CHANGES = 3
 _HOUR_SECONDS = 3600
@@ -149,6 +151,7 @@ class ClusterStatus:
     fencing: tuple[str, ...] = ()
     unidentified: tuple[str, ...] = ()
     parts: tuple[ClusterStatus, ...] = ()
+    clients: str = ""
 
 
 def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
@@ -196,6 +199,7 @@ def cluster_status(
     absent: t.Mapping[str, str],
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance] | None = None,
+    name_addresses: NameAddresses = name_no_addresses,
 ) -> ClusterStatus:
     """Build the status of the hosts that share one ``etcd_cluster_name``.
 
@@ -206,7 +210,7 @@ def cluster_status(
     :param performance: the measurements, for the hosts that were measured.
     """
     measured = performance or {}
-    whole = _single_cluster_status(name, observed, absent, names, measured)
+    whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses)
     found = _find_clusters(observed)
     if len(found) < 2:
         return whole
@@ -218,6 +222,7 @@ def cluster_status(
             {host: why for host, why in absent.items() if host in hosts},
             {host: names[host] for host in hosts},
             measured,
+            name_addresses,
         )
         others = {names[host] for host in names if host not in hosts}
         rows = tuple(
@@ -286,6 +291,7 @@ def _single_cluster_status(
     absent: t.Mapping[str, str],
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance],
+    name_addresses: NameAddresses,
 ) -> ClusterStatus:
     """Build the status of a single cluster.
 
@@ -351,6 +357,7 @@ def _single_cluster_status(
         free=free,
         findings=findings_of(name, servers),
         changes=_recent_changes(observed),
+        clients=summarize_clients(observed, absent, name_addresses),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot

@@ -59,6 +59,8 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     ]
     if soon:
         text.append(f"  certificates of {', '.join(soon)} expire soon: run quorum.etcd.site, or replace your own")
+    if status.clients:
+        text.append(f"  clients: {status.clients}")
     if status.reboots:
         text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
     return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])

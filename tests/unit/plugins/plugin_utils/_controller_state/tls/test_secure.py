@@ -398,6 +398,20 @@ def test_another_name(cluster: Cluster) -> None:
     assert cluster.run() == [set()]
 
 
+def test_a_plan_knows_how_the_ca_for_clients_changes(cluster: Cluster) -> None:
+    assert cluster.plan().client_ca == (False, ())
+    cluster.run()
+    assert cluster.plan().client_ca == (False, ())
+    cluster.run(new_authority=True, absent=["etcd3"])
+    assert cluster.plan().client_ca == (False, ())
+    cluster.run()
+    Path(cluster.directory.path, "previous-ca.crt").unlink()
+    change = cluster.plan().client_ca
+    assert (change.is_new, len(change.dropped)) == (False, 1)
+    cluster.run()
+    assert cluster.plan(new_authority=True).client_ca == (True, ())
+
+
 def test_a_new_authority(cluster: Cluster) -> None:
     cluster.run()
     rounds = cluster.run(new_authority=True)

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out how a plan changes the CAs that members trust for clients. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import certificates
+from .directory import Trust
+
+
+class ClientCaChange(t.NamedTuple):
+    """Whether the members get a new CA, and the common names of the CAs that they stop trusting."""
+
+    is_new: bool = False
+    dropped: tuple[str, ...] = ()
+
+
+def compare_client_cas(trusted_files: t.Iterable[str], desired: Trust) -> ClientCaChange:
+    """Compare the contents of the members' present CA files with the desired CAs.
+
+    CAs are compared by their keys, because a renewed CA certificate accepts the same clients.
+    """
+    present = [ca for text in trusted_files for ca in certificates.readable_certificates(text)]
+    kept = certificates.readable_certificates(desired.text)
+    dropped = [ca for ca in present if not any(certificates.has_same_key(ca, other) for other in kept)]
+    is_new = bool(present) and not any(certificates.has_same_key(ca, desired.authority) for ca in present)
+    return ClientCaChange(is_new, tuple(dict.fromkeys(map(certificates.common_name, dropped))))

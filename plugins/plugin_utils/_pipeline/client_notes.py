@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Collect the notes of a plan that concern the cluster's clients."""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ...module_utils._core.model import Desired
+from .._ansible.inventory_addresses import name_addresses
+from .._controller_state.tls.client_ca import ClientCaChange
+from .._planner.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
+from .._planner.plan import CONVERGE, Plan
+from .split_by_host import Cluster
+
+_NO_CHANGE = ClientCaChange()
+
+
+def list_client_notes(
+    cluster: Cluster,
+    plan: Plan,
+    desired: t.Sequence[Desired],
+    variables: t.Mapping[str, t.Any],
+    client_ca: ClientCaChange = _NO_CHANGE,
+) -> list[str]:
+    """Return the warnings of clients that the plan affects, and of advertised URLs that no client can use."""
+    spec = cluster.specs[0]
+    circumstances = Circumstances(
+        has_users=bool(spec.auth_user),
+        new_ca_path=f"{spec.tls_dir}/ca.crt" if client_ca.is_new else "",
+        dropped_ca=", ".join(client_ca.dropped),
+    )
+    names = functools.partial(name_addresses, variables)
+    members = [member for member in desired if member.host not in plan.proxies]
+    return [
+        *warn_of_affected_clients(plan, desired, cluster.observed, circumstances, names),
+        *(warn_of_dead_urls(members, cluster.observed) if cluster.operation == CONVERGE else ()),
+    ]

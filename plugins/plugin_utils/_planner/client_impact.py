@@ -1,0 +1,215 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Warn of the connected clients that a plan affects, and say what they will need. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.address import host_of, http_parts, ip_of, is_loopback, meet
+from ...module_utils._core.model import Desired, ObservedHost
+from ...module_utils._core.settings.listen_addresses import listen_addresses
+from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
+from .plan import DESTROY, RESTORE, SWITCHOVER, Plan, Step
+
+_LISTEN = "ETCD_LISTEN_CLIENT_URLS"
+_TOKEN = "ETCD_AUTH_TOKEN"
+_DEFAULT_URL = "http://localhost:2379"
+_NEEDS_LOGIN = "They have to log in again, which most client libraries do by themselves"
+
+
+@dataclasses.dataclass(frozen=True)
+class Circumstances:
+    """What a plan does not show.
+
+    :param has_users: whether the cluster requires authentication.
+    :param new_ca_path: the file of the new CA for clients, if this plan introduces a new CA.
+    :param dropped_ca: the subjects of the CAs whose client certificates the members stop accepting.
+    """
+
+    has_users: bool = False
+    new_ca_path: str = ""
+    dropped_ca: str = ""
+
+
+class _Effect(t.NamedTuple):
+    """What a plan does to the clients of a member, and what these clients need."""
+
+    cause: str
+    need: str
+
+
+def warn_of_affected_clients(
+    plan: Plan,
+    desired: t.Sequence[Desired],
+    observed: t.Mapping[str, ObservedHost],
+    circumstances: Circumstances,
+    name_addresses: NameAddresses = name_no_addresses,
+) -> list[str]:
+    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd."""
+    steps = [step for turn in plan.turns for step in turn.steps]
+    if not steps:
+        return []
+    members = {member.host: member for member in desired}
+    leaving = {step.host for step in steps if _leaves(step)}
+    urls = [
+        url
+        for member in desired
+        if not member.stands_by and member.host not in (*leaving, *plan.proxies)
+        for url in member.client_urls
+    ]
+    restarting = {step.host for step in steps if step.starts}
+    affected: dict[_Effect, list[Client]] = {}
+    for client in list_clients(observed):
+        host = client.member_host
+        effects = list(_find_cluster_effects(plan, circumstances, urls))
+        if host in leaving and plan.kind != DESTROY:
+            effects.append(_Effect(f"the member on {host} stops serving", _need_urls(urls)))
+        elif host in restarting and host in members:
+            effects += _find_restart_effects(client, members[host], observed[host], circumstances, urls)
+        for effect in effects:
+            affected.setdefault(effect, []).append(client)
+    warnings = []
+    for effect, clients in affected.items():
+        unlisted = count_unlisted(observed[client.member_host] for client in clients)
+        names = describe_clients(clients, name_addresses, unlisted=unlisted)
+        warnings.append(f"{effect.cause}. Connected clients: {names}. {effect.need}")
+    return [*warnings, *_warn_of_dependents(observed, restarting, leaving)]
+
+
+def _leaves(step: Step) -> bool:
+    """Return whether a step stops its host's server, and does not start the server again."""
+    return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
+
+
+def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequence[str]) -> t.Iterator[_Effect]:
+    """Yield the effects on every client of the cluster."""
+    if plan.kind == DESTROY:
+        yield _Effect("the cluster is destroyed", "They need another cluster")
+    elif plan.kind == SWITCHOVER:
+        yield _Effect("the members of the present data center stop serving", _need_urls(urls))
+    elif plan.kind == RESTORE:
+        yield _Effect(
+            "the restore replaces all keys, and ends all connections, watches and logins",
+            "They have to connect again and read their keys again. Restart clients that cache keys",
+        )
+    if circumstances.new_ca_path:
+        yield _Effect(
+            "the CA for clients is replaced",
+            f"Before you remove previous-ca.crt, they need {circumstances.new_ca_path} and a new client certificate",
+        )
+    if circumstances.dropped_ca:
+        yield _Effect(
+            f"the members stop trusting the CA {circumstances.dropped_ca}",
+            "A client that still has a certificate of that CA needs a new certificate and the present ca.crt",
+        )
+
+
+def _find_restart_effects(
+    client: Client, desired: Desired, observed: ObservedHost, circumstances: Circumstances, urls: t.Sequence[str]
+) -> t.Iterator[_Effect]:
+    """Yield the effects that the restart of a member with its desired settings has on a client of that member."""
+    before, after = observed.running, desired.environment
+    schemes = _list_schemes(before, client.server_port)
+    dropped_schemes = schemes - _list_schemes(after, client.server_port)
+    if not is_served(client.server_address, client.server_port, desired):
+        yield _Effect("an address or port that clients use is closed", _need_urls(urls))
+    elif dropped_schemes == {"http"}:
+        yield _Effect("connections without TLS are no longer accepted", "They need TLS and a client certificate")
+    elif dropped_schemes == {"https"}:
+        yield _Effect("connections with TLS are no longer accepted", _need_urls(urls))
+    elif "https" in schemes and _requires_certificate(after) and not _requires_certificate(before):
+        yield _Effect("a client certificate becomes mandatory", "They need a certificate of the trusted CA")
+    if circumstances.has_users and before.get(_TOKEN, "simple") != after.get(_TOKEN, "simple"):
+        yield _Effect("auth-token changes, which can invalidate all tokens", _NEEDS_LOGIN)
+    elif circumstances.has_users and not uses_web_tokens(before):
+        yield _Effect("a member forgets its simple tokens when it restarts", _NEEDS_LOGIN)
+
+
+def is_served(address: str, port: int, desired: Desired) -> bool:
+    """Return whether the desired server may accept clients at an IP address and port. An empty address is unknown."""
+    settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
+    return not address or any(
+        port == listen_port and (meet(host, address) or host == "0.0.0.0" or _is_name(host))
+        for host, listen_port in listen_addresses(desired.unit, settings or {_LISTEN: _DEFAULT_URL})
+    )
+
+
+def _is_name(host: str) -> bool:
+    return ip_of(host) is None and not is_loopback(host)
+
+
+def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
+    urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
+    return {url.scheme for url in urls if url is not None and url.port == port}
+
+
+def _requires_certificate(settings: t.Mapping[str, str]) -> bool:
+    """Return whether a server with TLS demands client certificates. A trusted CA file alone makes etcd do so."""
+    return bool(settings.get("ETCD_TRUSTED_CA_FILE")) or settings.get("ETCD_CLIENT_CERT_AUTH") == "true"
+
+
+def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
+    """Return whether a server with these settings issues JSON web tokens (JWT) instead of simple tokens."""
+    return settings.get(_TOKEN, "").startswith("jwt")
+
+
+def _need_urls(urls: t.Sequence[str]) -> str:
+    return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
+
+
+def _warn_of_dependents(
+    observed: t.Mapping[str, ObservedHost], restarting: t.Container[str], leaving: t.Container[str]
+) -> t.Iterator[str]:
+    """Yield warnings of the systemd units that stop together with etcd."""
+    for hosts, outcome in ((restarting, "They are started again with etcd"), (leaving, "They stay stopped")):
+        units = [
+            Client(unit, host, host, "", 0, 0)
+            for host, each in observed.items()
+            if host in hosts and each.clients is not None
+            for unit in each.clients.dependents
+        ]
+        if units:
+            names = describe_clients(units, name_no_addresses)
+            yield f"systemd stops the units that depend on etcd: {names}. {outcome}"
+
+
+def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[str]:
+    """Yield a warning for each member that advertises a client URL of its own host at which it does not listen.
+
+    An address that the host does not have may be forwarded to the member, and is not reported.
+    """
+    for member in desired:
+        addresses = observed[member.host].system.addresses
+        for url in () if member.stands_by else member.client_urls:
+            parts, host = http_parts(url), host_of(url)
+            address = "127.0.0.1" if ip_of(host) is None and is_loopback(host) else host
+            if parts is None or not parts.port or not (is_loopback(host) or address in addresses):
+                continue
+            if not is_served(address, parts.port, member):
+                yield (
+                    f"{member.host} advertises {url}, but does not listen there. Clients that read the member list "
+                    "cannot connect: correct advertise-client-urls or listen-client-urls in its etcd_settings"
+                )
+
+
+def warn_of_changed_users(
+    observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses, *, enables_authentication: bool
+) -> list[str]:
+    """Return the warnings for a change of users, roles or permissions in a cluster with authentication.
+
+    Every such change invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
+    """
+    names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
+    if names and enables_authentication:
+        return [f"Authentication is enabled. Connected clients: {names}. They need a user with permissions."]
+    if names and any(uses_web_tokens(each.running) for each in observed.values()):
+        warning = (
+            f"A change of users or roles invalidates every JWT. Connected clients: {names}. They have to log in again. "
+            'A client that only logs "revision of auth store is old" recovers when its token expires or it restarts.'
+        )
+        return [warning]
+    return []

@@ -1,0 +1,117 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Combine what the hosts of a cluster have observed into a list of named clients. This module does no I/O."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import re
+import typing as t
+
+from ...module_utils._core.address import ip_of, is_loopback
+from ...module_utils._core.clients import ObservedClient, ObservedClients
+from ...module_utils._core.model import ObservedHost
+
+_MAX_NAMED = 6
+_MAX_HOSTS_PER_NAME = 3
+_MAX_NAME_LENGTH = 64
+_NO_CLIENTS = ObservedClients()
+
+NameAddresses = t.Callable[[t.Collection[str]], t.Mapping[str, str]]
+"""A function that returns the inventory hosts that have some IP addresses, by address."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Client:
+    """The connections of one client to the member on ``member_host``.
+
+    :param application: the client's unit, container or command. Empty if the client is not on a member's host.
+    :param machine: the inventory host on which the client runs, or else the client's address.
+    :param server_address: the address that the client has dialed, or an empty string if it is unknown.
+    """
+
+    application: str
+    machine: str
+    member_host: str
+    server_address: str
+    server_port: int
+    connections: int
+
+
+def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
+    """List the clients of all observed members. A connection from another member's host is named by its process."""
+    hosts = {address: host for host, each in observed.items() for address in each.system.addresses}
+    clients = []
+    for host, each in observed.items():
+        traced: set[ObservedClient] = set()
+        for client in (each.clients or _NO_CLIENTS).incoming:
+            origin = host if client.local else hosts.get(client.address, "")
+            sources = [client]
+            if origin and not client.local:
+                sources = [source for source in _trace(client, observed[origin]) if source not in traced]
+                traced.update(sources)
+            clients += [_name(source, origin, host) for source in sources]
+    return clients
+
+
+def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]:
+    """Return the processes on another member's host that made a connection, or the connection if they are unknown."""
+    seen = origin.clients or _NO_CLIENTS
+    destination = (client.server_address, client.server_port)
+    sources = [source for source in seen.outgoing if (source.server_address, source.server_port) == destination]
+    return sources if sources or client.server_address in seen.own_destinations else [client]
+
+
+def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
+    application = f"container {client.container}" if client.container else client.unit or client.command
+    if re.fullmatch("[0-9a-f]{12}", client.container) and client.command:
+        application = f"{client.command} (container {client.container})"  # no engine knows its name
+    return Client(
+        _make_printable(application),
+        origin or _make_printable(client.address),
+        member_host,
+        client.server_address,
+        client.server_port,
+        client.connections,
+    )
+
+
+def _make_printable(name: str) -> str:
+    """Replace control characters. Any user of a host can choose the name of a process."""
+    return "".join(character if character.isprintable() else "?" for character in name[:_MAX_NAME_LENGTH])
+
+
+def count_unlisted(observed: t.Iterable[ObservedHost]) -> int:
+    """Return the least number of clients that the hosts have counted but not listed."""
+    return max(((each.clients or _NO_CLIENTS).unlisted for each in observed), default=0)
+
+
+def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses, *, unlisted: int = 0) -> str:
+    """Name the most important clients in one line, and count the rest. Applications come first, then hosts."""
+    machines: dict[str, dict[str, None]] = {}
+    connections: t.Counter[str] = collections.Counter()
+    for client in clients:
+        if client.application:
+            machines.setdefault(client.application, {})[client.machine] = None
+        else:
+            connections[client.machine] += client.connections
+    names = [f"{application} on {_join_hosts(list(hosts))}" for application, hosts in sorted(machines.items())]
+    addresses = [machine for machine in connections if ip_of(machine) is not None and not is_loopback(machine)]
+    known = name_addresses(addresses) if addresses else {}
+    others = [known.get(machine, machine) for machine, _count in connections.most_common()]
+    names += sorted(dict.fromkeys(others), key=lambda machine: ip_of(machine) is not None)
+    rest = len(names[_MAX_NAMED:]) + unlisted
+    more = [f"{'at least ' if unlisted else ''}{rest:,} more"] if rest else []
+    return "; ".join([*names[:_MAX_NAMED], *more])
+
+
+def _join_hosts(hosts: t.Sequence[str]) -> str:
+    return ", ".join(sorted(hosts)) if len(hosts) <= _MAX_HOSTS_PER_NAME else f"{len(hosts)} hosts"
+
+
+def name_no_addresses(_addresses: t.Collection[str]) -> t.Mapping[str, str]:
+    """Stand in for an inventory that knows no address."""
+    return {}

@@ -84,10 +84,11 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
     process = _process.observe(pid) if keeper.ports is not None else None
     if process is None or reaches_clients(process.environment, keeper.ports or {}):
         return "", ""
-    return (
-        "its client port is not published on the host",
-        "Publish the client port, for example with -p 127.0.0.1:2379:2379, and point the clients to that address.",
+    remedy = (
+        "Publish the client port at an address of the host that the clients can reach, and point the clients to it. "
+        "Containers cannot reach 127.0.0.1: for them, use the address of the bridge, as in -p 172.17.0.1:2379:2379."
     )
+    return "its client port is not published on the host", remedy
 
 
 def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:

@@ -12,12 +12,12 @@ import re
 import typing as t
 
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._core.address import host_of
+from ...module_utils._core.address import host_of, is_loopback
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
 from .._desired.settings_table import LINES
-from .._planner.adoption import SHARED_NAME_REMEDY, start_hint
+from .._planner.adoption import SHARED_NAME_REMEDY, listens_on_loopback_only, start_hint
 from .._planner.refusals import Refusals
 from .._planner.split import group_by_cluster
 from .inventory import ObservedServer
@@ -48,6 +48,7 @@ def find_clusters(
     for hosts in clusters:
         _refuse_members_without_host(hosts, servers, absent, refusals)
         _refuse_shared_names(hosts, refusals)
+        _refuse_local_client_ports(hosts, refusals)
     _refuse_standby_without_voters(servers, {server.host for hosts in clusters for server in hosts}, refusals)
     refusals.raise_if_any()
     if not clusters:
@@ -232,6 +233,24 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
     for server in hosts:
         if counts[server.member.name] > 1:
             _refuse(server.host, f"other members have its name, {server.member.name}", SHARED_NAME_REMEDY, refusals)
+
+
+def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
+    """Refuse voters whose client ports the other machines cannot reach. The quorum gate needs these ports."""
+    voters = [server for server in hosts if not server.member.is_learner]
+    if len({server.observed.system.addresses for server in voters}) < 2:
+        return
+    for server in voters:
+        if listens_on_loopback_only(server.observed.running) and not is_loopback(host_of(server.member.peer_urls[0])):
+            _refuse(
+                server.host,
+                "it accepts clients only on its loopback address, so the other members cannot check its health before "
+                "they restart",
+                "Add a URL with the address of the host to listen-client-urls and advertise-client-urls, and restart "
+                "the members one at a time. In a container, publish the client port at that address. Use TLS, or a "
+                "firewall that admits only the members.",
+                refusals,
+            )
 
 
 def _has_only_sockets(settings: t.Mapping[str, str]) -> bool:

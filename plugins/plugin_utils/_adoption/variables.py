@@ -59,7 +59,11 @@ def server_variables(
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
     address, peer_port = _peer_address_and_port(observed, member)
     advertised = environment.get("ETCD_ADVERTISE_CLIENT_URLS") or _DEFAULT_CLIENT_URL
-    environment["ETCD_ADVERTISE_CLIENT_URLS"] = _reachable_client_urls(advertised, address, alone=_is_alone(observed))
+    advertised = _with_published_ports(advertised, observed)
+    reached_at = _find_client_address(environment, address) if _is_alone(observed) else address
+    environment["ETCD_ADVERTISE_CLIENT_URLS"] = _reachable_client_urls(
+        advertised, reached_at, alone=_is_alone(observed)
+    )
     _listens_on, client_port = _first_host_and_port(environment.get("ETCD_LISTEN_CLIENT_URLS", ""), CLIENT_PORT)
     spec = MemberSpec(
         host=host,
@@ -139,6 +143,26 @@ def _data_dir_variables(observed: ObservedHost) -> Variables:
 def _is_alone(observed: ObservedHost) -> bool:
     """Return whether the server reports that it is the only member of its cluster."""
     return observed.local is not None and len(observed.local.members or ()) == 1
+
+
+def _with_published_ports(urls: str, observed: ObservedHost) -> str:
+    """Replace a container's own port by the host's port, in the URLs that were only valid inside the container."""
+    supervisor = observed.process.keeper if observed.process is not None else None
+    published = (supervisor.ports if supervisor is not None else None) or {}
+    translated = []
+    for url in map(str.strip, urls.split(",")):
+        host, port = _first_host_and_port(url, CLIENT_PORT)
+        places = published.get(str(port)) if host and unreachable(host) else None
+        translated.append(f"{url.rpartition(':')[0]}:{places[0].rpartition(':')[2]}" if places else url)
+    return ",".join(translated)
+
+
+def _find_client_address(environment: t.Mapping[str, str], member_address: str) -> str:
+    """Return the member's address if the server accepts clients there, or else the first address at which it does."""
+    urls = (environment.get("ETCD_LISTEN_CLIENT_URLS") or _DEFAULT_CLIENT_URL).split(",")
+    hosts = [host for host, _port in (_first_host_and_port(url, CLIENT_PORT) for url in urls) if host]
+    is_served = not hosts or any(host in (member_address, "0.0.0.0", "::") for host in hosts)
+    return member_address if is_served else hosts[0]
 
 
 def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:

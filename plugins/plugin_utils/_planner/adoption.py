@@ -65,6 +65,29 @@ def _becomes_reachable(variable: str, before: str | None, after: str | None) -> 
     return all(map(is_loopback, places[0])) and not all(map(is_loopback, places[1]))
 
 
+def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
+    """Return whether only clients in the host's own network can reach a server with these settings."""
+    urls = {name: value for name, value in settings.items() if name.startswith("ETCD_LISTEN_CLIENT") and value}
+    return all(is_loopback(host) for host, _port in listen_addresses("", urls))
+
+
+def list_stranded_containers(observed: ObservedHost) -> list[str]:
+    """Return the containers that are connected to a server through the network of the server's container.
+
+    The address that they use, and the name that leads to it, end with that container.
+    """
+    supervisor = observed.process.keeper if observed.process is not None else None
+    if supervisor is None or supervisor.ports is None or observed.clients is None:
+        return []
+    return sorted(
+        {
+            client.container
+            for client in observed.clients.incoming
+            if client.container and client.server_address not in observed.system.addresses
+        }
+    )
+
+
 def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
     """Yield a change for each feature of the current unit or container that the new unit does not keep.
 
@@ -76,6 +99,8 @@ def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[
     after = directives(desired.unit)
     for name, values in without(process.surroundings, after).items():
         meaning = next((meaning for kind, meaning in _LOSS_DESCRIPTIONS.items() if name.startswith(kind)), None)
+        if name == NETWORK and listens_on_loopback_only(desired.environment):
+            meaning = "cannot reach it any more, because it only listens on the loopback address of the host"
         yield Change(name, ", ".join(values), meaning or ", ".join(after.get(name, ())) or None)
     if process.proxy:
         yield Change("proxy", process.proxy, "members reach each other directly")

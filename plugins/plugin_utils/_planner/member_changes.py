@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Desired, Member
-from .adoption import differences
+from .adoption import differences, list_stranded_containers
 from .data_directory import check_data_move
 from .draft import make_first_start_step, make_step, warn_of_incomplete_data
 from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
@@ -90,6 +90,10 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
     if observed.data.member_id != member.id:
         return [refuse_foreign_data(view, desired, member, lost)]
     refusals = check_data_move(desired, observed)
+    stranded = list_stranded_containers(observed)
+    if stranded:
+        code = "clients-would-be-cut-off/containers"
+        refusals = [*refusals, Refusal.of(code, desired.host, containers=", ".join(stranded))]
     if refusals or condition(observed) != "unmanaged":
         return refusals
     state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"

@@ -1017,6 +1017,9 @@ TLS:
 
       The run is also refused if clients use TLS without a client certificate, and the members would start to require
       client certificates (mTLS). Give each application a certificate, and run once with `-e etcd_allow_downtime=true`.
+
+      An adoption is refused if other containers are connected to etcd by the name or address of its container. Publish
+      the client port at an address of the host, and change these containers to that address first.
     mode:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
@@ -1025,6 +1028,14 @@ TLS:
     certificate:
       reason: the clients of {subject} currently need no certificate, and would be cut off if they have none
       remedy: Give each application a certificate first. Then set etcd_allow_downtime to true for one run.
+    containers:
+      reason: >-
+        {containers} on {subject} would be cut off, because they reach etcd through the network of its container, which
+        the adoption replaces by a systemd unit
+      remedy: >-
+        Publish the client port at an address of the host that containers can reach, such as the address of the Docker
+        bridge, and change these containers to that address. Then run quorum.etcd.adopt again. If they no longer need
+        etcd, stop them.
 
   authority-missing:
     page: |

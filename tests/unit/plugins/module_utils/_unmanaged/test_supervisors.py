@@ -327,9 +327,10 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",
-        "Publish the client port, for example with -p 127.0.0.1:2379:2379, and point the clients to that address.",
+        "Publish the client port at an address of the host that the clients can reach, and point the clients to it. "
+        "Containers cannot reach 127.0.0.1: for them, use the address of the bridge, as in -p 172.17.0.1:2379:2379.",
         lambda: run_with("/srv/etcd"),
-        lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
+        lambda: run_with("/srv/etcd", "172.17.0.1:2379"),
     )
     tried(
         "module_utils/_unmanaged/supervisor_search.py",

@@ -405,3 +405,14 @@ def test_strings_that_ansible_has_tagged() -> None:
 
     servers = [dataclasses.replace(one, connection={"ansible_user": Tagged("root")}) for one in cluster(PLAIN, *HOSTS)]
     assert content(servers)["vars"] == {"ansible_user": "root"}
+
+
+@pytest.mark.parametrize("inside", ["http://0.0.0.0:2379", "http://localhost:2379"])
+def test_a_container_advertises_the_port_that_its_host_has_published(inside: str) -> None:
+    settings = {"name": "etcd1", "listen-client-urls": "http://127.0.0.1:32769", "advertise-client-urls": inside}
+    (server,) = cluster(Tool(lambda _name, _address: settings), "etcd1")
+    assert server.observed.process is not None
+    keeper = Keeper("docker", "kv", ports={"2379": ("127.0.0.1:32769",)})
+    variables = content([change(server, process=dataclasses.replace(server.observed.process, keeper=keeper))])["vars"]
+    assert variables["etcd_client_port"] == 32769
+    assert ":2379" not in str(variables)

@@ -167,3 +167,21 @@ def test_a_server_whose_certificate_has_another_ca_is_not_called_broken() -> Non
 def test_a_gateway_that_cannot_serve_needs_no_repair_or_password(problem: str) -> None:
     error = refused([change(SERVER, "local", members=None, status=None, denied=True, problem=problem)])
     assert error.remedy.startswith("Install the Python library etcd3")
+
+
+def test_members_that_accept_only_local_clients() -> None:
+    def adopt_with(client_urls: str) -> None:
+        def settings(name: str, address: str) -> dict[str, t.Any]:
+            urls = client_urls.format(address=address)
+            return {**PLAIN.settings(name, address), "listen-client-urls": urls, "advertise-client-urls": urls}
+
+        clusters_of(cluster(dataclasses.replace(PLAIN, settings=settings), "etcd1", "etcd2", "etcd3"))
+
+    tried(
+        "plugin_utils/_adoption/clusters.py",
+        "Add a URL with the address of the host to listen-client-urls and advertise-client-urls, and restart the "
+        "members one at a time. In a container, publish the client port at that address. Use TLS, or a firewall that "
+        "admits only the members.",
+        lambda: adopt_with("http://localhost:2379"),
+        lambda: adopt_with("http://localhost:2379,http://{address}:2379"),
+    )

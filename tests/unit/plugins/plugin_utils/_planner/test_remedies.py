@@ -18,6 +18,7 @@ from types import MappingProxyType
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,
@@ -233,6 +234,17 @@ def with_keeper(scene: Scene | None = None, **problem: t.Any) -> Scene:
     process = scene.observed["etcd2"].process
     assert process is not None
     return scene.change(2, process=dataclasses.replace(process, keeper=Keeper("kubelet", "/etcd.yaml", **problem)))
+
+
+def with_container_client(dialed: str, scene: Scene | None = None) -> Scene:
+    """Run etcd2 in a container of another tool, with a client in another container that has dialed an address."""
+    scene = scene or unmanaged(Scene())
+    process = scene.observed["etcd2"].process
+    assert process is not None
+    contained = dataclasses.replace(process, keeper=Keeper("docker", "kv", ports={"2379": ("172.17.0.1:2379",)}))
+    client = ObservedClient("172.18.0.3", dialed, 2379, local=True, container="shop")
+    scene.change(2, "system", addresses=("10.0.0.2", "172.17.0.1"))
+    return scene.change(2, process=contained, clients=ObservedClients((client,)))
 
 
 def with_alarm(kind: str) -> Scene:
@@ -749,6 +761,13 @@ CASES: dict[str, Case] = {
     ),
     "adoption-differs": Case(
         lambda: unmanaged(Scene()).set_desired(2, name="other"), {"Set etcd_name to etcd2.": desired(2)}
+    ),
+    "clients-would-be-cut-off/containers": Case(
+        lambda: with_container_client("172.18.0.2"),
+        {
+            "change these containers to that address": lambda scene: with_container_client("172.17.0.1", scene),
+            "stop them": shows(2, clients=ObservedClients()),
+        },
     ),
     "path-untrusted": Case(
         lambda: Scene().change(2, unsafe_paths=(UnsafePath("/etc/etcd", "belongs to the user app", "refuse"),)),

@@ -10,13 +10,20 @@ etcd:
     db3: {ansible_host: 192.0.2.13}
   vars:
     etcd_version: 3.6.16
+    etcd_auth: true
+    etcd_users:
+      patroni: {password: "{{ patroni_etcd_password }}", readwrite: [/service/*]}
 
 postgresql:
   hosts:
     db1:
     db2:
     db3:
+
+all:
   vars:
     # Put these into a vaulted file.
-    postgresql_password: change-me
-    postgresql_replication_password: change-me-too
+    etcd_auth_password: change-me
+    patroni_etcd_password: change-me-2
+    postgresql_password: change-me-3
+    postgresql_replication_password: change-me-4

@@ -7,10 +7,11 @@
 
 - name: Run PostgreSQL with Patroni
   hosts: postgresql
-  gather_facts: false
+  gather_subset: [min]
   vars:
-    # Debian 12 has PostgreSQL 15.
-    postgresql_version: 15
+    postgresql_version: "{{ {'12': 15, '13': 17}[ansible_facts.distribution_major_version] }}"
+    # The versions in Debian 12 and 13 demote the primary when etcd rejects their token.
+    patroni_version: 4.1.5
     patroni:
       scope: main
       name: "{{ inventory_hostname }}"
@@ -20,6 +21,8 @@
         cacert: /etc/patroni/etcd/ca.crt
         cert: /etc/patroni/etcd/client.crt
         key: /etc/patroni/etcd/client.key
+        username: patroni
+        password: "{{ patroni_etcd_password }}"
       restapi:
         listen: "{{ ansible_host }}:8008"
         connect_address: "{{ ansible_host }}:8008"
@@ -28,6 +31,8 @@
           ttl: 30
           loop_wait: 10
           retry_timeout: 10
+          # The primary keeps running without etcd as long as it reaches all replicas.
+          failsafe_mode: true
         initdb:
           - encoding: UTF8
           - data-checksums
@@ -56,11 +61,41 @@
         content: "create_main_cluster = false\n"
         mode: "0644"
 
-    - name: Install Patroni and PostgreSQL
+    - name: Install PostgreSQL, and Debian's Patroni for its unit and its libraries
       ansible.builtin.apt:
-        name: [patroni, postgresql]
+        name: [patroni, postgresql, python3-packaging, python3-venv]
         install_recommends: false
         update_cache: true
+
+    - name: Install a Patroni that logs in to etcd again
+      ansible.builtin.pip:
+        name: patroni=={{ patroni_version }}
+        virtualenv: /opt/patroni
+        virtualenv_command: python3 -m venv
+        virtualenv_site_packages: true
+        extra_args: --no-deps
+
+    - name: Put its patronictl on the PATH
+      ansible.builtin.file:
+        path: /usr/local/bin/patronictl
+        src: /opt/patroni/bin/patronictl
+        state: link
+        force: "{{ ansible_check_mode }}"
+
+    - name: Create the directory for drop-ins of Patroni's unit
+      ansible.builtin.file:
+        path: /etc/systemd/system/patroni.service.d
+        state: directory
+        mode: "0755"
+
+    - name: Let the unit run that Patroni
+      ansible.builtin.copy:
+        dest: /etc/systemd/system/patroni.service.d/version.conf
+        content: |
+          [Service]
+          ExecStart=
+          ExecStart=/opt/patroni/bin/patroni /etc/patroni/config.yml
+        mode: "0644"
 
     - name: Give Patroni a certificate for etcd
       quorum.etcd.client_certificate:
@@ -78,10 +113,11 @@
       notify: Reload Patroni
 
     - name: Start Patroni
-      ansible.builtin.service:
+      ansible.builtin.systemd_service:
         name: patroni
         state: started
         enabled: true
+        daemon_reload: true
 
   handlers:
     - name: Reload Patroni

@@ -2,93 +2,186 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Patroni with TLS and a user of its own keeps its primary, whatever changes in the etcd cluster."""
+"""Patroni, units that require etcd and a container keep working, whatever changes in the etcd cluster."""
 
 from __future__ import annotations
 
 import json
 import subprocess
+import sys
+import time
 import typing as t
+import uuid
 from pathlib import Path
 
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.system.applications import (
+    install_docker,
+    install_units,
+    start_watcher,
+    wait_for_units,
+)
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually, ssh_options
 
-EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "patroni" / "site.yml"
-LIST = "patronictl -c /etc/patroni/config.yml list -f json"
-HISTORY = "patronictl -c /etc/patroni/config.yml history -f json"
-# Tokens that members keep in memory are gone when they restart. Patroni 3.0 then restarts its primary.
-TOKENS = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
-USER = {"username": "patroni", "password": "for patroni"}
+EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "patroni"
+JWT = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
+APPLICATION_USER = {"password": "for the application", "readwrite": ["/app/*"]}
+CERTIFICATE = "--cacert=/etc/patroni/etcd/ca.crt --cert=/etc/patroni/etcd/client.crt --key=/etc/patroni/etcd/client.key"
+
+# Turns a member into a server that was set up by hand, with its data in a directory that an adoption moves.
+UNMANAGE = """set -e
+systemctl stop etcd
+mkdir /opt/by-hand && cp /etc/etcd/release/etcd /etc/etcd/release/etcdctl /opt/by-hand
+mkdir /tmp/etcd && mv /var/lib/etcd/member /tmp/etcd && chown etcd: /tmp/etcd && chmod 700 /tmp/etcd
+grep ^ETCD_ /etc/etcd/etcd.env | sed s,/var/lib/etcd,/tmp/etcd, >/etc/default/etcd
+rm /etc/etcd/etcd.env /etc/etcd/release
+printf '[Service]\\nType=notify\\nUser=etcd\\nEnvironmentFile=/etc/default/etcd\\nExecStart=/opt/by-hand/etcd\\n' \\
+    >/etc/systemd/system/etcd.service
+systemctl daemon-reload
+systemctl start etcd
+"""
 
 
-class Patroni:
-    """The cluster with the playbook of the example."""
+class Applications:
+    """The cluster of the Patroni example. The first host also has dependent units and a container."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
-        text = EXAMPLE.read_text().replace("{{ inventory_dir }}/.etcd/pki/etcd", cluster.variables["etcd_tls_dir"])
-        self.plays: list[t.Any] = yaml.safe_load(text)
-        self.plays[1]["vars"]["patroni"]["etcd3"].update(USER)
+        self.host = cluster.hosts["etcd1"]
+        text = (EXAMPLE / "site.yml").read_text()
+        self.plays: list[t.Any] = yaml.safe_load(
+            text.replace("{{ inventory_dir }}/.etcd/pki/etcd", cluster.variables["etcd_tls_dir"])
+        )
+        self._postgresql: list[str] = []
 
-    def site(self, **variables: t.Any) -> None:
-        self.cluster.play(self.plays, **variables)
+    def start(self) -> None:
+        """Start the applications on a cluster that the collection does not manage yet."""
+        self._provide_patroni()
+        self.cluster.site()
+        for host in self.cluster.hosts.values():
+            host.run(UNMANAGE)
+        self.cluster.play(self.plays[1:])
+        endpoints = ",".join(map(self.cluster.client_url, self.cluster.members))
+        options = f'--endpoints={endpoints} {CERTIFICATE} --user="app:{APPLICATION_USER["password"]}"'
+        install_units(self.host, f"exec /opt/by-hand/etcdctl {options} watch /app/ping")
+        install_docker(self.cluster, self.host)
+        start_watcher(self.host, "shop", "--volume=/etc/patroni/etcd:/etc/patroni/etcd:ro", options)
+        eventually(lambda: "".join(self._query_all("select count(*) from pg_stat_replication")).count("2"), "replicas")
+        self._postgresql = self._describe_postgresql()
+        self.check()
 
-    def members(self) -> list[dict[str, t.Any]]:
-        found: list[dict[str, t.Any]] = json.loads(self.cluster.hosts["etcd1"].run(LIST, check=False) or "[]")
-        return found
+    def _provide_patroni(self) -> None:
+        """Give the hosts Patroni's wheel, because they cannot reach PyPI."""
+        wheels = self.cluster.directory / "wheels"
+        requirement = f"patroni=={self.plays[1]['vars']['patroni_version']}"
+        subprocess.run([sys.executable, "-m", "pip", "download", "--no-deps", "-qd", wheels, requirement], check=True)
+        for host in self.cluster.hosts.values():
+            subprocess.run(
+                ["scp", *ssh_options(host.lab), f"-i{KEY}", "-r", wheels, f"root@{host.address}:/"], check=True
+            )
+            host.write("/etc/pip.conf", "[global]\nno-index = true\nfind-links = /wheels\n")
 
-    def primary(self) -> str:
-        """The primary, once all others replicate from it."""
+    def change(self, **variables: t.Any) -> Run:
+        """Change the inventory, run ``quorum.etcd.site``, and verify that all applications work."""
+        self.cluster.variables.update(variables)
+        run = self.cluster.site()
+        self.check()
+        return run
 
-        def whole() -> str:
-            states = {one["Member"]: (one["Role"], one["State"]) for one in self.members()}
-            leaders = [name for name, (role, _state) in states.items() if role == "Leader"]
-            running = all(state in ("running", "streaming") for _role, state in states.values())
-            return leaders[0] if len(states) == 3 and leaders and running else ""
+    def check(self) -> None:
+        """Verify that each application uses etcd, and that no PostgreSQL server has restarted or changed its role."""
+        since = time.time()
 
-        return eventually(whole, "PostgreSQL has a primary and two replicas")
+        def patroni_has_seen_etcd() -> bool:
+            answers = [host.run(f"curl -s {host.address}:8008/patroni") for host in self.cluster.hosts.values()]
+            return all(json.loads(answer).get("dcs_last_seen", 0) > since for answer in answers)
+
+        eventually(patroni_has_seen_etcd, "each Patroni has read from etcd", within=90)
+        assert self._describe_postgresql() == self._postgresql
+        assert "CREATE TABLE\n" in self._query_all(f"create table t{uuid.uuid4().hex} (i int)")
+        wait_for_units(self.host)
+        value = uuid.uuid4().hex
+
+        def watchers_see_a_write() -> bool:
+            self.host.run(f"/opt/by-hand/etcdctl {self._root_options()} put /app/ping {value}")
+            return all(value in self.host.run(log) for log in ("docker logs shop", "journalctl --unit=api"))
+
+        eventually(watchers_see_a_write, "the container and the unit see a write", within=90)
+
+    def _root_options(self) -> str:
+        return f"--endpoints={self.cluster.client_url('etcd1')} {CERTIFICATE} --user='{self.cluster.user}'"
+
+    def _describe_postgresql(self) -> list[str]:
+        return self._query_all("select pg_is_in_recovery(), pg_postmaster_start_time()")
+
+    def _query_all(self, sql: str) -> list[str]:
+        return [host.run(f"su postgres -c 'psql -Atc \"{sql}\"'", check=False) for host in self.cluster.hosts.values()]
 
 
-@pytest.fixture(scope="module")
-def patroni(make_cluster: MakeCluster) -> Patroni:
-    made = make_cluster(
-        rolled_out=False,
-        etcd_version="3.5.35",
-        etcd_settings={"auth-token": TOKENS},
-        etcd_tls=True,
-        etcd_auth=True,
-        etcd_auth_password="for root",
-        etcd_users={"patroni": {"password": USER["password"], "readwrite": ["/service/*"]}},
-    )
-    made.inventory["postgresql"] = {
-        "hosts": {host: {} for host in made.members},
-        "vars": {"postgresql_password": "one", "postgresql_replication_password": "two"},
-    }
+@pytest.fixture(scope="module", params=["latest", "trixie"], ids=["Debian 12", "Debian 13"])
+def applications(make_cluster: MakeCluster, request: pytest.FixtureRequest) -> Applications:
+    example = yaml.safe_load((EXAMPLE / "inventory.yml").read_text())
+    variables = {**example["all"]["vars"], **example["etcd"]["vars"], "etcd_version": "3.5.35", "etcd_tls": True}
+    variables["etcd_users"]["app"] = APPLICATION_USER
+    made = make_cluster(rolled_out=False, suite=request.param, **variables)
+    made.inventory["postgresql"] = {"hosts": {host: {} for host in made.members}}
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
     for host in made.hosts.values():
         host.write("/etc/ssl/etcd/key.pem", key)
         host.run("openssl rsa -in /etc/ssl/etcd/key.pem -pubout -out /etc/ssl/etcd/key.pub")
-    patroni = Patroni(made)
-    patroni.site()
-    return patroni
+    started = Applications(made)
+    started.start()
+    return started
 
 
-CHANGES: dict[str, dict[str, t.Any]] = {
-    "a setting": {"etcd_settings": {"auth-token": TOKENS, "snapshot-count": 20000}},
-    "an upgrade": {"etcd_version": "3.6.16"},
-    "a new authority": {"etcd_tls_new_authority": True},
-}
+def test_an_adoption_that_moves_the_data(applications: Applications) -> None:
+    assert "is adopted; moves /tmp/etcd/member/snap to /var/lib/etcd/" in applications.change().output
 
 
-def test_the_primary_stays(patroni: Patroni) -> None:
-    primary = patroni.primary()
-    assert {one["TL"] for one in patroni.members()} == {1}, "before"
-    for what, variables in CHANGES.items():
-        patroni.site(**variables)
-        assert patroni.primary() == primary, what
-        assert {one["TL"] for one in patroni.members()} == {1}, what
-        patroni.cluster.variables.update({name: one for name, one in variables.items() if name == "etcd_version"})
-    assert json.loads(patroni.cluster.hosts["etcd1"].run(HISTORY)) == []
+def test_the_status_names_them(applications: Applications) -> None:
+    output = applications.cluster.play("quorum.etcd.status").output
+    assert "clients: api.service on etcd1; container shop on etcd1; patroni.service on etcd1, etcd2, etcd3 (" in output
+
+
+def test_an_upgrade(applications: Applications) -> None:
+    assert "forgets its simple tokens" in applications.change(etcd_version="3.6.16").output
+
+
+def test_a_new_user_with_simple_tokens(applications: Applications) -> None:
+    users = {**applications.cluster.variables["etcd_users"], "first": {"password": "1st", "read": ["/first/*"]}}
+    assert "JWT" not in applications.change(etcd_users=users).output
+
+
+def test_every_kind_of_rbac_change_with_jwts(applications: Applications) -> None:
+    assert "auth-token changes" in applications.change(etcd_settings={"auth-token": JWT}).output
+    for user in (
+        {"password": "2nd", "read": ["/second/*"]},
+        {"password": "2nd", "readwrite": ["/other/*"]},
+        {"password": "another", "readwrite": ["/other/*"]},
+        {"state": "absent"},
+    ):
+        run = applications.change(etcd_users={**applications.cluster.variables["etcd_users"], "second": user})
+        assert "invalidates every JWT. Connected clients: api.service on etcd1; container shop" in run.output
+    applications.cluster.site(etcd_auth_new_password="new for root")
+    applications.change(etcd_auth_password="new for root")
+
+
+def test_new_certificates(applications: Applications) -> None:
+    output = applications.change(etcd_tls_names=["etcd.example.com"]).output
+    assert "new certificates" in output
+    assert "CA for clients" not in output
+
+
+def test_a_new_ca(applications: Applications) -> None:
+    run = applications.cluster.play(applications.plays, etcd_tls_new_authority=True)
+    assert "the CA for clients is replaced. Connected clients: api.service on etcd1; container shop" in run.output
+    applications.check()
+
+
+def test_a_restore(applications: Applications) -> None:
+    applications.cluster.play("quorum.etcd.backup")
+    run = applications.cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
+    assert "the restore replaces all keys" in run.output
+    applications.check()

@@ -43,6 +43,9 @@ releases:
         - restore playbook - add ``etcd_restore_keys``, which restores a key prefix into a running cluster.
         - history and usage playbooks - show who changed which key, and which keys fill the database.
         - status playbook - report why a cluster is slow or a member is down, and which hosts need a reboot.
+        - >-
+          etcd role - show the connected clients in ``status`` and ``server_info``, and warn in the plan if a change
+          affects them.
         - alerts rulebook - repair clusters with Event-Driven Ansible when Prometheus alerts fire.
       breaking_changes:
         - >-
@@ -82,13 +85,14 @@ releases:
           etcd role - members keep running, and keep their data, when a distribution's etcd package is updated or
           removed.
         - etcd role - ``etcd_container_engine_install`` no longer replaces ``docker-ce``, which stopped all containers.
+        - etcd role - start the units again that stop with etcd because of ``Requires=``, ``BindsTo=`` or ``PartOf=``.
+        - Patroni example - install a Patroni version that keeps its primary when etcd rejects its token.
         - backup playbook - back up large databases, for which ``etcdctl`` needs more than 15 seconds.
         - backup playbook - an unmounted share or a mistyped location no longer becomes a new restic repository.
         - >-
         - >-
           restore playbook - select the newest backup by revision instead of by the clock, and never select the backup
-          of
-          another cluster only because it has the same name.
+          of another cluster only because it has the same name.
         - restore playbook - a cluster that is restored on new machines keeps its CAs and its backup schedule.
         - defragment - do not remove files in check mode.
         - dnsmasq role - do not remove the records of another inventory's members.

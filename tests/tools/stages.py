@@ -65,7 +65,16 @@ class Stage:
 _LONG = tuple(
     f"--ignore=tests/system/test_{name}.py"
     for name in (
-        *("alerts", "authority", "certificates", "chaos", "client_certificate", "clusters", "concurrent"),
+        *(
+            "adopt_clients",
+            "alerts",
+            "authority",
+            "certificates",
+            "chaos",
+            "client_certificate",
+            "clusters",
+            "concurrent",
+        ),
         *(
             "containers",
             "datacenters",

@@ -19,7 +19,7 @@ from ansible.errors import AnsibleError
 from ..module_utils._core.model import ObservedHost, decode
 from ..module_utils._core.text import variable_option
 from ..module_utils._machine.files import read_text
-from ..module_utils._module_support.argspec import difference
+from ..module_utils._module_support.argspec import diff_entry
 from ..plugin_utils._adoption.clusters import find_clusters, why_left_out
 from ..plugin_utils._adoption.inventory import (
     GROUP,
@@ -81,7 +81,7 @@ class ActionModule(Action):
         message = _summary(groups, clusters, _shortest_path(path), left_out, changed=changed)
         show(text if self._task.check_mode and changed and not self._task.diff else message)
         before = "" if changed else text
-        diff = difference(path, before, text)
+        diff = diff_entry(path, before, text)
         return {"changed": changed, "msg": message, "path": path, "inventory": text, "diff": diff}
 
     def _servers(self, variables: t.Mapping[str, t.Any], directory: str) -> tuple[list[ObservedServer], dict[str, str]]:

@@ -43,17 +43,17 @@ class ActionModule(Action):
             text = " ".join(map(str, validate_options(arguments))) or missing_options(arguments)
             if text:
                 raise InvalidInput(text)
-            schedule = schedule_of(arguments)
+            schedule = build_schedule(arguments)
             options = {name: arguments[name] for name in ("service", "config_dir", "release_dir", "owner")}
         elif schedule:
             secrets = [options.pop(name, None) for name in ("restic", "user", "password")]
             schedule = {**schedule, "environment": backup.timer_environment(*secrets)} if schedule["every"] else {}
         if schedule:
-            options["files"] = backup.schedule({**schedule, **options})
+            options["files"] = backup.render_schedule_files({**schedule, **options})
         return self.call("backup_schedule", options, variables)
 
 
-def schedule_of(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def build_schedule(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Build the input of ``backup.schedule`` from the module's validated options."""
     schedule_options = {name: options[name] for name in ("cluster", "every", "log_every", "keep")}
     server = {}

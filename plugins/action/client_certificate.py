@@ -17,12 +17,12 @@ from ansible.module_utils.common.yaml import yaml_load
 
 from ..module_utils._core.address import certificate_name, is_host
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._module_support.argspec import difference
+from ..module_utils._module_support.argspec import diff_entry
 from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._controller_state.ownership import directory_of_play
 from ..plugin_utils._controller_state.tls import certificates
-from ..plugin_utils._controller_state.tls.directory import CLIENTS, directory_of
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, open_ca_directory
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -65,7 +65,7 @@ class ActionModule(Action):
         check(user, requested_names, file, ca_file)
         names = [certificate_name(name) for name in requested_names]
         path = directory_of_play(self._loader.path_dwim(arguments["authority"] or ""), variables.get("hostvars", {}))
-        directory = directory_of(self._loader, self._templar, variables, path)
+        directory = open_ca_directory(self._loader, self._templar, variables, path)
         trusted = directory.for_clients()
 
         result = self.call("certificate_files", {**options, "keys": [key], "read": [file, ca_file]}, variables)
@@ -96,7 +96,7 @@ class ActionModule(Action):
         result["expires"] = f"{certificates.not_after(present):%Y-%m-%dT%H:%M:%SZ}"
         summary, path = certificates.summary, arguments["path"]
         result["diff"] = [
-            difference(f"{path}/{name}", summary(before.get(name, "")), summary(text))
+            diff_entry(f"{path}/{name}", summary(before.get(name, "")), summary(text))
             for name, text in different.items()
         ]
         return {**result, **({"warnings": warnings} if warnings else {})}

@@ -11,8 +11,8 @@ import typing as t
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.output import command, show
-from ..plugin_utils._reports.history.reader import readers_of
-from ..plugin_utils._reports.history.table import text_of, with_times
+from ..plugin_utils._reports.history.reader import choose_readers
+from ..plugin_utils._reports.history.table import format_history, with_median_times
 
 
 class ActionModule(Action):
@@ -29,19 +29,19 @@ class ActionModule(Action):
             found = {host: raw_variables(variables["hostvars"], host).get(options[name]) or {} for host in hosts}
             return {host: result[field] for host, result in found.items() if field in result}
 
-        readers = readers_of(results("logs", "log"))
+        readers = choose_readers(results("logs", "log"))
         if not options["history"]:
             return {"changed": False, "readers": readers}
         reader = str(variables["inventory_hostname"])
         own = [host for host in readers if readers[host] == reader]
         times = [seen for host, seen in results("times", "times").items() if host in own]
         found = variables[options["history"]]
-        found = {**found, "changes": list(with_times(found["changes"], times))}
+        found = {**found, "changes": list(with_median_times(found["changes"], times))}
         restore = command("quorum.etcd.restore", variables, own if len(own) < len(hosts) else ())
 
         def text(*, values: bool) -> str:
             source = f", from the WAL archive on {reader}"
-            table = text_of(found, options["keys"], restore, values=values, source=source)
+            table = format_history(found, options["keys"], restore, values=values, source=source)
             return f"cluster {options['cluster']}: {table}"
 
         public = text(values=False)

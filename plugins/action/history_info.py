@@ -10,12 +10,12 @@ import time
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils._core.duration import moment_before
+from ..module_utils._core.duration import parse_point_in_time
 from ..module_utils._core.errors import InvalidInput
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import hide_connection_output, hide_result
 from ..plugin_utils._ansible.output import command
-from ..plugin_utils._reports.history.table import text_of
+from ..plugin_utils._reports.history.table import format_history
 
 _TIMES = ("since", "until")
 
@@ -30,7 +30,9 @@ class ActionModule(Action):
         """
         now, options = time.time(), {name: value for name, value in options.items() if value not in ("", None)}
         try:
-            options.update({name: str(moment_before(str(options[name]), now)) for name in _TIMES if name in options})
+            options.update(
+                {name: str(parse_point_in_time(str(options[name]), now)) for name in _TIMES if name in options}
+            )
         except ValueError as error:
             raise InvalidInput(f"{error}.") from None
         has_values = boolean(options.get("values") or False, strict=False)
@@ -40,7 +42,7 @@ class ActionModule(Action):
         if "changes" in result:
             keys = options.get("keys") or []
             restore = command("quorum.etcd.restore", variables)
-            result["msg"] = text_of(result, keys.split(",") if isinstance(keys, str) else keys, restore)
+            result["msg"] = format_history(result, keys.split(",") if isinstance(keys, str) else keys, restore)
             if has_values:
                 hide_result(result)
         return result

@@ -16,13 +16,13 @@ from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.arguments import VERSION, ValidatingAction
 from ..plugin_utils._ansible.compat import as_data, read_pipelining
 from ..plugin_utils._ansible.hosts import OBSERVED
-from ..plugin_utils._ansible.task_variables import TaskVariables, spec_of
-from ..plugin_utils._desired.backup import digest, schedule, timer_environment, timer_options
-from ..plugin_utils._desired.member import kept_version, unset_address
+from ..plugin_utils._ansible.task_variables import TaskVariables, evaluate_spec_fields
+from ..plugin_utils._desired.backup import digest, render_schedule_files, timer_environment, timer_options
+from ..plugin_utils._desired.member import current_member_version, default_member_address
 from ..plugin_utils._desired.parse import variables_of_fields
 from ..plugin_utils._desired.settings_table import NEWEST
 from ..plugin_utils._desired.variables import CONTAINERS, MemberSpec, connect_options
-from ..plugin_utils._pipeline.restore_source import moment_to_restore
+from ..plugin_utils._pipeline.restore_source import point_in_time_to_restore
 
 # The options of this action. All other options are passed to the module.
 _ACTION_OPTIONS = ("spec", "earlier", "restic", "installs_client", "validated", "for_status")
@@ -31,7 +31,7 @@ _PASSED_FIELDS = (
     *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
     *("version", "backup_dir", "cluster", "former_data_dir"),
 )
-NEEDED = (
+OBSERVATION_FIELDS = (
     *(
         *_PASSED_FIELDS,
         "install",
@@ -88,11 +88,11 @@ class ActionModule(ValidatingAction):
         if unknown:
             raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
 
-        known = spec_of(own, computed, lambda _fields: NEWEST, NEEDED)
+        known = evaluate_spec_fields(own, computed, lambda _fields: NEWEST, OBSERVATION_FIELDS)
         unset = {VERSION: variables[VERSION]} if own.raw.get(VERSION) is not variables.get(VERSION) else {}
         wanted = {**known, "version": None} if unset else known
         options = {
-            **observation(wanted, installs_client=bool(installs_client)),
+            **server_info_options(wanted, installs_client=bool(installs_client)),
             **({"verify_backup": True, "performance": True} if for_status else {}),
             **options,
         }
@@ -106,7 +106,9 @@ class ActionModule(ValidatingAction):
             if observed.get("failed"):
                 return observed
             server = decode(ObservedHost, observed["server"])
-        observed.update(follows=False, version=kept_version(server), address=self._default_address(server, known))
+        observed.update(
+            follows=False, version=current_member_version(server), address=self._default_address(server, known)
+        )
 
         own = own.changed({OBSERVED: as_data(observed), **unset})
         fields = _STATUS_FIELDS if for_status else MemberSpec.__dataclass_fields__
@@ -121,7 +123,7 @@ class ActionModule(ValidatingAction):
         by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names
         # A generator: names are only looked up for hosts whose members have no address yet.
         reached_at = (address for name in names for address in resolve_addresses(name, by_name=by_ssh))
-        return unset_address(server, reached_at)
+        return default_member_address(server, reached_at)
 
     def _options(self) -> Result:
         """Return a copy of the task's arguments, without validation."""
@@ -147,7 +149,7 @@ class ActionModule(ValidatingAction):
 def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
     """Return the names of the variables that a status reads."""
     names = variables_of_fields(computed)
-    return [*(names[field] for field in (*NEEDED, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
+    return [*(names[field] for field in (*OBSERVATION_FIELDS, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
 
 
 def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]) -> Result:
@@ -158,7 +160,7 @@ def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mappi
     if known.get("backup_every"):
         password = login["new_password"] or login["password"]
         environment = timer_environment(restic, known.get("auth_user"), password)
-        options["backup_digest"] = digest(schedule({**timer_options(known), "environment": environment}))
+        options["backup_digest"] = digest(render_schedule_files({**timer_options(known), "environment": environment}))
     return options
 
 
@@ -178,11 +180,11 @@ def _evaluate_spec(
         follows = not running_version or bool(evaluated.get("replace"))
         return running_version or NEWEST
 
-    spec = spec_of(variables, computed, unset_version, fields)
+    spec = evaluate_spec_fields(variables, computed, unset_version, fields)
     return spec, follows
 
 
-def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
+def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
     """Build the options for the module ``server_info`` from a host's spec, without empty values."""
     settings, client = spec.get("settings") or {}, spec.get("python_client")
     contained = spec.get("deployment") in CONTAINERS
@@ -196,7 +198,7 @@ def observation(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[s
         "release_path": None if contained else spec.get("release"),
         "package": "etcd-server" if spec.get("install") == "package" and not contained else None,
         "last_entry": bool(spec.get("failover_to")) or str(spec.get("restore")).startswith("survivors"),
-        "moment": moment_to_restore(str(spec.get("restore", ""))),
+        "moment": point_in_time_to_restore(str(spec.get("restore", ""))),
         "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
         # The distribution's package has no pinned versions to compare.
         "python_requirements": (spec["python_requirements"] if client == "venv" else [])

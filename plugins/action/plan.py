@@ -15,15 +15,19 @@ from ..module_utils._core.errors import QuorumError, Refused
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import as_data, raw_variables
 from ..plugin_utils._ansible.hosts import OBSERVED, PlayHost, play_hosts
-from ..plugin_utils._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, keep_out
+from ..plugin_utils._ansible.inventory_dir import (
+    ignore_earlier_snapshots_in_git,
+    inventory_sources,
+    move_out_of_inventory,
+)
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import refuse_free, spec_of, variables_in
-from ..plugin_utils._controller_state.tls.directory import Directory, directory_of
+from ..plugin_utils._ansible.task_variables import evaluate_spec_fields, require_linear_strategy, variables_in
+from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._desired.settings_table import NEWEST
-from ..plugin_utils._pipeline.gather_clusters import errors_between
+from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run, plan_cluster
-from ..plugin_utils._pipeline.split_by_host import tasks_of
+from ..plugin_utils._pipeline.split_by_host import list_task_files
 from ..plugin_utils._planner.refusals import refusal_headline
 
 _TAKE_PART = {"tasks": "take_part"}
@@ -58,7 +62,7 @@ class ActionModule(Action):
 
         :raises QuorumError: an error prevents planning for all clusters.
         """
-        refuse_free(self._task)
+        require_linear_strategy(self._task)
         run = self._run(arguments, variables)
         clusters: dict[str, list[PlayHost]] = {}
         for host in run.hosts:
@@ -70,7 +74,7 @@ class ActionModule(Action):
         if not arguments["client_installed"] and any(host.client_missing for host in run.hosts):
             waiting = {host: former["hosts"].get(host, {}) for host in variables["ansible_play_batch"]}
             return {"hosts": waiting, "tasks": [{"tasks": "install_client"}], "client_urls": former["client_urls"]}
-        texts, warned = keep_out(
+        texts, warned = move_out_of_inventory(
             controller_directories(run.hosts), inventory_sources(variables), check_mode=run.check_mode
         )
         for directory, variable in controller_directories(run.hosts).items():
@@ -94,7 +98,7 @@ class ActionModule(Action):
         return {
             "msg": "\n".join(texts),
             "hosts": parts,
-            "tasks": [_TAKE_PART, *tasks_of([part for part in parts.values() if not part.get("failed")])],
+            "tasks": [_TAKE_PART, *list_task_files([part for part in parts.values() if not part.get("failed")])],
             "client_urls": client_urls,
             **({"warnings": warned} if warned else {}),
         }
@@ -111,17 +115,17 @@ class ActionModule(Action):
             own = variables_of(host)
             observed = {**own.raw[OBSERVED], "address": as_data(address)}
             changed = own.changed({"etcd_version": version, OBSERVED: observed})
-            fields = spec_of(changed, own.raw[arguments["spec"]], lambda _fields: NEWEST)
+            fields = evaluate_spec_fields(changed, own.raw[arguments["spec"]], lambda _fields: NEWEST)
             return {**fields, "version": version}
 
         def open_directory(host: str, path: str) -> Directory:
-            return directory_of(self._loader, self._templar, variables_of(host), path)
+            return open_ca_directory(self._loader, self._templar, variables_of(host), path)
 
         hosts = play_hosts(arguments["hosts"], variables, variables_of)
         return Run(
             arguments["operation"],
             hosts,
-            errors_between(hosts),
+            find_cluster_conflicts(hosts),
             tuple(arguments["other_hosts"]),
             variables,
             evaluated,

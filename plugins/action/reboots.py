@@ -9,13 +9,13 @@ from __future__ import annotations
 import typing as t
 
 from ..module_utils._core.model import ObservedHost, encode
-from ..module_utils._deployment.host_tool.launcher import name_of
-from ..module_utils._machine.reboot import MACHINE, boot_id, pid_namespace
+from ..module_utils._deployment.host_tool.launcher import drain_command_name
+from ..module_utils._machine.reboot import INITIAL_PID_NAMESPACE, boot_id, pid_namespace
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.hosts import PlayHost, play_hosts
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._ansible.task_variables import refuse_free, variables_in
+from ..plugin_utils._ansible.task_variables import require_linear_strategy, variables_in
 from ..plugin_utils._desired.errors import fatal
 from ..plugin_utils._pipeline.gather_clusters import read_spec
 from ..plugin_utils._planner.reboots import ALL, Group, Place, Reboots, plan_reboots
@@ -29,8 +29,8 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step in ``turn``."""
         if arguments["plan"] is not None:
-            return step_of(variables[arguments["plan"]], arguments["turn"], variables)
-        refuse_free(self._task)
+            return host_step_result(variables[arguments["plan"]], arguments["turn"], variables)
+        require_linear_strategy(self._task)
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
         hosts = play_hosts(arguments["hosts"], variables, variables_of)
         planned = plan(hosts, arguments, variables["hostvars"])
@@ -86,7 +86,11 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
     if str(variables.get("ansible_connection", "")).endswith("local"):
         return True
     system = observed.system
-    return bool(system.boot_id) and system.boot_id == boot_id() and system.pid_namespace in (MACHINE, pid_namespace())
+    return (
+        bool(system.boot_id)
+        and system.boot_id == boot_id()
+        and system.pid_namespace in (INITIAL_PID_NAMESPACE, pid_namespace())
+    )
 
 
 def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
@@ -94,7 +98,7 @@ def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
         return "reboot"
-    command = f"{name_of(observed.service.name)} --reboot"
+    command = f"{drain_command_name(observed.service.name)} --reboot"
     return command if files.away else f"{command} (run quorum.etcd.site first)"
 
 
@@ -106,7 +110,7 @@ def _cluster_title(host: PlayHost, registries: t.Container[str]) -> str:
     return f"{'registry' if host.known.host in registries else 'cluster'} {host.known.cluster}"
 
 
-def step_of(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Return a task result with this host's step in the given turn, or with an empty step.
 
     The result is a failure in turn 0 if the host's cluster was refused, and in the host's own turn if a host that had

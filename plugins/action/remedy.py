@@ -16,8 +16,8 @@ import urllib.parse
 
 from ansible.module_utils.urls import open_url
 
-from ..module_utils._core.duration import epoch_of
-from ..module_utils._machine.files import changing
+from ..module_utils._core.duration import parse_time
+from ..module_utils._machine.files import reporting_os_errors
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._desired.errors import fatal
@@ -26,7 +26,7 @@ from ..plugin_utils._reports.remedies.decide import (
     Remedy,
     failure,
     has_run_since,
-    needs_person,
+    needs_operator,
     notice,
     objection,
     remedies,
@@ -49,9 +49,9 @@ class ActionModule(Action):
         If ``alertmanager`` is set, the notices are also sent there, and the notices of repaired clusters are resolved.
         """
         inventory = Inventory(options["inventory"], self._loader)
-        due = remedies(decoded(options["alerts"]))
-        with changing(inventory.directory, "written"):
-            notices = answer(inventory, due, moment(options["received"]), check=options["check"])
+        due = remedies(parse_alerts(options["alerts"]))
+        with reporting_os_errors(inventory.directory, "written"):
+            notices = run_remedies(inventory, due, parse_timestamp(options["received"]), check=options["check"])
         result: dict[str, t.Any] = {"failed": bool(notices), "msg": "\n\n".join(notices.values())}
         if options["alertmanager"]:
             repaired = set() if options["check"] else {remedy.cluster for remedy in due} & inventory.clusters.keys()
@@ -62,7 +62,7 @@ class ActionModule(Action):
         return result
 
 
-def decoded(alerts: str) -> list[dict[str, t.Any]]:
+def parse_alerts(alerts: str) -> list[dict[str, t.Any]]:
     """Parse a percent-encoded JSON list of alerts.
 
     :raises InvalidInput: the string is not such a list, or an alert has no labels.
@@ -73,18 +73,18 @@ def decoded(alerts: str) -> list[dict[str, t.Any]]:
         raise fatal("alerts") from None
 
 
-def moment(text: str) -> float:
+def parse_timestamp(text: str) -> float:
     """Convert a timestamp from ansible-rulebook to seconds since the epoch.
 
     :raises InvalidInput: the string is not a timestamp.
     """
     try:
-        return epoch_of(text)
+        return parse_time(text)
     except ValueError:
         raise fatal("received", text=text) from None
 
 
-def answer(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
+def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
     """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
 
     A remedy is skipped if it has already run since the alerts were ``received``. A cluster has a notice if its remedy
@@ -101,7 +101,7 @@ def answer(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, ch
         if not has_run_since(remedy, attempts, received, now):
             reason = objection(remedy, attempts, now)
             if not reason:
-                reason, playbook = needs_person(inventory.status(remedy.cluster))
+                reason, playbook = needs_operator(inventory.status(remedy.cluster))
                 command = inventory.command(remedy.cluster, playbook) if reason else command
             reason = reason or run_remedy(inventory, remedy, command, check=check)
             if reason:

@@ -15,7 +15,7 @@ from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import PlayHost, VariablesOf, play_hosts
 from ..plugin_utils._ansible.inventory_addresses import name_addresses
-from ..plugin_utils._ansible.inventory_dir import inventory_sources, keep_out
+from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import variables_in
 from ..plugin_utils._reports.status.status import ClusterStatus, cluster_status
@@ -34,7 +34,7 @@ class ActionModule(Action):
         text = "\n\n".join(table(cluster, time.time()) for cluster in clusters)
         show(text)
         paths = {os.path.expanduser(arguments["file"]): "etcd_status_file"} if arguments["file"] else {}
-        _notes, warnings = keep_out(paths, inventory_sources(variables), check_mode=self._task.check_mode)
+        _notes, warnings = move_out_of_inventory(paths, inventory_sources(variables), check_mode=self._task.check_mode)
         return {
             "changed": False,
             "msg": text,

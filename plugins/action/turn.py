@@ -17,9 +17,16 @@ from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.hosts import OBSERVED, rescued_failure
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import TransferringAction
-from ..plugin_utils._controller_state.tls.directory import CLIENTS, PEERS, directory_of
-from ..plugin_utils._controller_state.tls.secure import sign_for
-from ..plugin_utils._pipeline.module_calls import Calls, Sign, Timing, outcome, setback, take_turn
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, PEERS, open_ca_directory
+from ..plugin_utils._controller_state.tls.secure import make_signer
+from ..plugin_utils._pipeline.module_calls import (
+    Calls,
+    Sign,
+    Timing,
+    describe_failed_upgrade,
+    describe_outcome,
+    take_turn,
+)
 from ..plugin_utils._planner.plan import CERTIFY, HostPlan, Step
 from ..plugin_utils._planner.refusals import Refusals
 
@@ -67,15 +74,17 @@ class ActionModule(TransferringAction):
             ends = f"The test restore ends here, because this host lacks {release}, which a real restore installs."
             result["warnings"] = [*result.get("warnings", ()), ends]
         step = decode(Step, planned)
-        for text in filter(None, (outcome(host_plan.cluster, step, result), setback(host_plan, step, result))):
+        for text in filter(
+            None, (describe_outcome(host_plan.cluster, step, result), describe_failed_upgrade(host_plan, step, result))
+        ):
             show(text)
         return result
 
     def _signer(self, plan: HostPlan, variables: t.Mapping[str, t.Any]) -> Sign:
         """Return a function that signs the host's certificates with the CAs in its TLS directory."""
         trusted = plan.spec["connections"]
-        return sign_for(
-            directory_of(self._loader, self._templar, variables, plan.spec["tls_dir"]),
+        return make_signer(
+            open_ca_directory(self._loader, self._templar, variables, plan.spec["tls_dir"]),
             dt.datetime.now(dt.timezone.utc),
             plan.certificate_names,
             plan.certificates,

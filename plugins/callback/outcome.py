@@ -42,7 +42,7 @@ import typing as t
 
 from ansible.plugins.callback import CallbackBase
 
-from ..module_utils._machine.files import remove_file, write_whole
+from ..module_utils._machine.files import remove_file, write_atomically
 from ..plugin_utils._ansible.compat import command_line_option, read_task_outcome
 
 _FILE_MODE = 0o644
@@ -131,4 +131,4 @@ class CallbackModule(CallbackBase):
         """Write the outcome file."""
         content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
-        write_whole(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)
+        write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

@@ -73,12 +73,12 @@ import urllib.parse
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 
-from ..module_utils._client.cluster import on_any
+from ..module_utils._client.cluster import request_from_any
 from ..module_utils._client.keys import connected
 from ..module_utils._client.transport import Connection
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.compat import as_data
-from ..plugin_utils._ansible.inventory_dir import existing
+from ..plugin_utils._ansible.inventory_dir import existing_path
 
 _FILES = ("ca_path", "client_cert", "client_key")
 _CONNECTION = (*_FILES, "user", "password")
@@ -117,7 +117,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         For compatibility with earlier versions, use the working directory if the file only exists there.
         """
         named = os.path.expandvars(os.path.expanduser(str(value)))
-        path = existing(os.path.join(os.path.dirname(os.path.abspath(inventory)), named))
+        path = existing_path(os.path.join(os.path.dirname(os.path.abspath(inventory)), named))
         former = str(self.get_option(option))
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
@@ -132,8 +132,8 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         connection.update(self._files)
         try:
             with connected(self.get_option("endpoints"), Connection(**connection), "gateway") as clients:
-                listed = on_any(clients, lambda client: client.members())
-                leader = on_any(clients, lambda client: client.status()).leader_id
+                listed = request_from_any(clients, lambda client: client.members())
+                leader = request_from_any(clients, lambda client: client.status()).leader_id
         except QuorumError as error:
             raise AnsibleParserError(str(error)) from None  # Ansible would add the message of each cause
         labels = [member.label for member in listed]

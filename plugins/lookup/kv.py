@@ -111,7 +111,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._client.keys import connected, read_keys
 from ..module_utils._core.errors import QuorumError
-from ..module_utils._module_support.argspec import connection_of
+from ..module_utils._module_support.argspec import connection_from_params
 from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
 
 
@@ -131,7 +131,7 @@ class LookupModule(LookupBase):
         self.set_options(var_options=templar.template(own), direct=options)
         params = {**self.get_options(), "password": self.get_option("password") or "", "cluster_id": ""}
         try:
-            connection = connection_of(params)
+            connection = connection_from_params(params)
             with connected(self.get_option("endpoints"), connection, "gateway") as clients:
                 return [
                     self._read(clients, str(key), required="default" not in options) for key in flatten_terms(terms)

@@ -148,10 +148,10 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.auto import check_certificate
-from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.accounts import Accounts, open_accounts
 from ..module_utils._cluster.users.changes import ACCESS, ROOT, User, parse_permissions, show_permissions
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 UserDiff = t.Dict[str, t.Any]
 
@@ -249,13 +249,13 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = {**module.params}
     if params["password"]:
         params["user"] = params["user"] or ROOT
-    connection = connection_of(params)
+    connection = connection_from_params(params)
 
     def check() -> None:
         for endpoint in params["endpoints"]:
             check_certificate(endpoint, connection, transport=params["transport"])
 
-    with accounts_of(params, connection, dry=module.check_mode) as accounts:
+    with open_accounts(params, connection, dry=module.check_mode) as accounts:
         return converge(accounts, params, check)
 
 

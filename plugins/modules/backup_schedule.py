@@ -179,10 +179,10 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.repository_check import find_repository_problem
-from ..module_utils._backup.schedule import Schedule, shown
+from ..module_utils._backup.schedule import Schedule, diff_text
 from ..module_utils._backup.snapshot.binaries import require_trusted_binary
 from ..module_utils._deployment.host_tool.installer import DEFAULT_DIRECTORY, HostTool
-from ..module_utils._machine.files import changing
+from ..module_utils._machine.files import reporting_os_errors
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
@@ -218,8 +218,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
-    before, after = schedule.text(), shown(params["files"])
-    with changing(params["config_dir"], "written"):
+    before, after = schedule.text(), diff_text(params["files"])
+    with reporting_os_errors(params["config_dir"], "written"):
         if params["files"]:
             binaries = json.loads(params["files"]["config"]).get("programs")
             if binaries:  # the role itself verifies the binaries of the instances that it manages

@@ -265,12 +265,18 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.cluster import ObservedCluster, cluster_client_of, require_endpoints
-from ..module_utils._cluster.health import ClusterHealth, health_of
+from ..module_utils._client.cluster import ObservedCluster, create_cluster_client, require_endpoints
+from ..module_utils._cluster.health import ClusterHealth, assess_health
 from ..module_utils._core.errors import QuorumError
 from ..module_utils._core.model import ObservedEndpoint
-from ..module_utils._machine.waiting import look_until
-from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
+from ..module_utils._machine.waiting import poll_until
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_from_params,
+    connection_spec,
+    run_module,
+)
 
 HEALTH_CHECK_TIMEOUT_SECONDS = 1.5
 POLL_INTERVAL_SECONDS = 0.25
@@ -310,11 +316,11 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
     def look() -> dict[str, t.Any]:
         seen = observe()
-        return build_result(health_of(*seen), seen.observed)
+        return build_result(assess_health(*seen), seen.observed)
 
     if wait_for is None:
         return look()
-    result = look_until(look, lambda seen: seen[wait_for], wait_timeout, POLL_INTERVAL_SECONDS)
+    result = poll_until(look, lambda seen: seen[wait_for], wait_timeout, POLL_INTERVAL_SECONDS)
     if not result[wait_for]:
         missed = f"The cluster {_TIMEOUT_REASONS[wait_for]} within {wait_timeout:g} s. "
         raise QuorumError(missed + " ".join(result["problems"]), **result)
@@ -327,8 +333,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(params, "wait_timeout")
     if params["wait_for"]:
         require_endpoints(params["endpoints"])
-    connection = connection_of(params)
-    with contextlib.closing(cluster_client_of(params, connection, whole=params["cluster"])) as cluster_client:
+    connection = connection_from_params(params)
+    with contextlib.closing(create_cluster_client(params, connection, whole=params["cluster"])) as cluster_client:
         return gather(
             lambda: cluster_client.observe(timeout=min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)),
             params["wait_for"],

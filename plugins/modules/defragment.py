@@ -126,7 +126,13 @@ from ..module_utils._cluster.lock import Lock
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import fill
 from ..module_utils._deployment.files import note_change
-from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_from_params,
+    connection_spec,
+    run_module,
+)
 from ..module_utils._rollout.context import ClusterAccess
 from ..module_utils._rollout.defragment import DefragmentRequest, defragment
 from ..module_utils._rollout.relay import reachable
@@ -150,7 +156,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Defragment the member if needed, record the change in ``config_dir``, and return the module's result."""
     params = module.params
     check_waits(params, "gate_timeout")
-    connection = connection_of(params)
+    connection = connection_from_params(params)
     access = ClusterAccess(
         connect=lambda endpoint: connect(endpoint, connection, transport=params["transport"]),
         check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),

@@ -197,15 +197,15 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
-from ..module_utils._discovery.protocols import PROTOCOLS, environment, registry_at
-from ..module_utils._discovery.registry import ObservedToken, TokenRegistry, make, remove
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._discovery.protocols import PROTOCOLS, environment, open_discovery_service
+from ..module_utils._discovery.registry import DiscoveryService, ObservedToken, make, remove
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 Result = t.Dict[str, t.Any]
 
 
 def converge(
-    registry: TokenRegistry, params: t.Mapping[str, t.Any], connection: Connection, *, check_mode: bool
+    registry: DiscoveryService, params: t.Mapping[str, t.Any], connection: Connection, *, check_mode: bool
 ) -> Result:
     """Create, resize or remove the token, and return the module's result with its ``diff``.
 
@@ -244,8 +244,8 @@ def _diff_side(observed: ObservedToken | None) -> Result:
 
 def act(module: AnsibleModule) -> Result:
     """Connect to the discovery service, converge the token, and return the module's result."""
-    params, connection = module.params, connection_of(module.params)
-    with registry_at(params, connection) as registry:
+    params, connection = module.params, connection_from_params(module.params)
+    with open_discovery_service(params, connection) as registry:
         return converge(registry, params, connection, check_mode=module.check_mode)
 
 

@@ -127,15 +127,15 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.protocols import PROTOCOLS, registry_at
+from ..module_utils._discovery.protocols import PROTOCOLS, open_discovery_service
 from ..module_utils._discovery.registry import facts, observe
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Read the token from the discovery service, and return its size and registrations as the module's result."""
-    params, connection = module.params, connection_of(module.params)
-    with registry_at(params, connection) as registry:
+    params, connection = module.params, connection_from_params(module.params)
+    with open_discovery_service(params, connection) as registry:
         return facts(observe(registry, params["token"]))
 
 

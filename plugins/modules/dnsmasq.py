@@ -181,14 +181,14 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._deployment.stateless import Outcome, World
+from ..module_utils._deployment.stateless import Outcome, ServiceContext
 from ..module_utils._discovery.dns.dedicated import Dedicated
 from ..module_utils._discovery.dns.dnsmasq import Dnsmasq
 from ..module_utils._discovery.dns.hosts_file import write_block
-from ..module_utils._discovery.dns.resolv_conf import PATH, resolv_conf_of
+from ..module_utils._discovery.dns.resolv_conf import PATH, host_resolv_conf
 from ..module_utils._discovery.dns.resolver import use_dnspython
 from ..module_utils._machine import firewall
-from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 
 class ContentChange(t.NamedTuple):
@@ -241,9 +241,9 @@ class Host:
         self._dry = module.check_mode
         service = self._params["service"]
         self._existing = Dnsmasq(module.run_command, service, self._params["port"], root=root)
-        world = World(self._existing.service, dry=self._dry)
+        world = ServiceContext(self._existing.service, dry=self._dry)
         self._dedicated = Dedicated(world, module.run_command, self._params["config_path"])
-        self._resolv_conf = resolv_conf_of(module, root=root)
+        self._resolv_conf = host_resolv_conf(module, root=root)
 
     def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
         """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
@@ -327,7 +327,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": bool(changed),
         "services": list(services),
         "firewall": active and dataclasses.asdict(active),
-        "diff": [difference(change.path, change.before, change.after) for change in changed],
+        "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }
 
 

@@ -324,19 +324,19 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.history.parts import Part, extent, missing, parts_of, seen_at
+from ..module_utils._backup.history.parts import Part, choose_parts, find_entry_time, measure_coverage, missing_seconds
 from ..module_utils._backup.history.read import Reader, Wanted
 from ..module_utils._backup.history.requests import COMPACTIONS, KEYS, KINDS
-from ..module_utils._backup.point_in_time import able_to_read
+from ..module_utils._backup.point_in_time import compatible_binaries
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.binaries import Programs, programs_of, variables_in
+from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries, read_variables
 from ..module_utils._backup.snapshot.directory import locked, make_directory
 from ..module_utils._backup.snapshot.files import PARTIAL, SnapshotError
 from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
 from ..module_utils._backup.wal_archive.own_backups import OwnBackups
 from ..module_utils._backup.wal_archive.pieces import Chain
-from ..module_utils._backup.wal_archive.stored import Kept, kept_of
-from ..module_utils._core.duration import moment_before
+from ..module_utils._backup.wal_archive.stored import ClusterBackups, find_cluster_backups
+from ..module_utils._core.duration import parse_point_in_time
 from ..module_utils._core.errors import InvalidInput, Refused
 from ..module_utils._core.identity import Identity, known_ids
 from ..module_utils._core.model import RunCommand
@@ -375,8 +375,8 @@ def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
     """
     try:
-        since = moment_before(params["since"] or "1h", now)
-        until = moment_before(params["until"], now) if params["until"] else now
+        since = parse_point_in_time(params["since"] or "1h", now)
+        until = parse_point_in_time(params["until"], now) if params["until"] else now
     except ValueError as error:
         raise InvalidInput(
             f"{error}.", remedy="Correct the time, or give a duration before now, such as 2h."
@@ -398,7 +398,7 @@ def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     )
 
 
-def find_binaries(params: t.Mapping[str, t.Any]) -> Programs:
+def find_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     """Return the etcd binaries with which the WAL is replayed.
 
     The option ``programs`` takes precedence, then the instance in ``config_dir``, and then ``PATH``.
@@ -407,12 +407,12 @@ def find_binaries(params: t.Mapping[str, t.Any]) -> Programs:
     """
     if params["config_dir"] and not params["programs"]:
         with contextlib.suppress(SnapshotError):
-            return programs_of(params["config_dir"])
+            return instance_binaries(params["config_dir"])
     directory = params["programs"] or os.path.dirname(shutil.which("etcd") or "")
     if not os.path.exists(os.path.join(directory, "etcd")):
         remedy = "Set programs to the directory that contains the etcd binary."
         raise Refused("This host has no etcd binary with which to read the WAL archive.", remedy=remedy, needs={})
-    return Programs(directory)
+    return Binaries(directory)
 
 
 def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
@@ -421,19 +421,19 @@ def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     The option ``cluster_id`` takes precedence. Otherwise, the current and previous IDs come from the member's data
     directory.
     """
-    settings = variables_in(os.path.join(params["config_dir"] or "", "etcd.env"))
+    settings = read_variables(os.path.join(params["config_dir"] or "", "etcd.env"))
     if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
         return known_ids([params["cluster_id"]])
     return known_ids(observe(settings["ETCD_DATA_DIR"], wal_path=settings.get("ETCD_WAL_DIR")).ids)
 
 
-def repository_of(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnBackups | None:
+def open_repository(params: t.Mapping[str, t.Any], ids: tuple[str, ...]) -> OwnBackups | None:
     """Return access to the cluster's backups in the restic repository, or ``None`` without the option ``restic``."""
     option = "-e etcd_history_cluster_id=ID"
     return OwnBackups(Identity(ids), params["cluster"], params["restic"], option=option) if params["restic"] else None
 
 
-def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
+def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
     """Return a warning if another cluster of the same name has backups in the repository that overlap one of ``gaps``.
 
     Such a cluster may be a lost predecessor of this cluster. The list is empty if there is no such cluster or no
@@ -456,13 +456,13 @@ def hints(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) 
 
 def iter_backup_sets(
     params: t.Mapping[str, t.Any], ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
-) -> t.Iterator[Kept]:
+) -> t.Iterator[ClusterBackups]:
     """Yield sets of snapshots and WAL archives from which the history may be read, starting with the local backups.
 
     The further sets are downloaded from the repository into ``directory``, only when the caller asks for them. All
     contain the same snapshot, taken before ``since`` if possible, and each adds the WAL archive of one more member.
     """
-    yield kept_of(params["path"], params["cluster"], ids)
+    yield find_cluster_backups(params["path"], params["cluster"], ids)
     if repository is not None:
         try:
             snapshot = repository.fetch(directory, since)
@@ -470,11 +470,11 @@ def iter_backup_sets(
             snapshot = repository.fetch(directory)
         chains: tuple[Chain, ...] = ()
         for backups in repository.fetch_logs(directory, snapshot.ids):
-            chains += kept_of(backups, params["cluster"], snapshot.ids).chains
-            yield Kept(chains, (snapshot,))
+            chains += find_cluster_backups(backups, params["cluster"], snapshot.ids).chains
+            yield ClusterBackups(chains, (snapshot,))
 
 
-def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
+def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
     """Read the requested changes from the WAL archive, and return the module's result.
 
     With the option ``entries``, return instead when this host's archive received those entries, and how much of the
@@ -489,25 +489,25 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
         Schedule(params["service"], params["config_dir"], run).flush_log()
     backups, ids = params["path"], find_cluster_ids(params)
     if params["entries"] is not None:
-        kept = kept_of(backups, params["cluster"], ids)
+        kept = find_cluster_backups(backups, params["cluster"], ids)
         all_ids = list(dict.fromkeys([*ids, *kept.ids]))
-        log = {"cluster": params["cluster"], "ids": all_ids, **extent(kept, wanted.since, wanted.until)}
-        return {**span, "log": log, "times": [seen_at(kept.chains, entry) for entry in params["entries"]]}
-    own, repository = find_binaries(params), repository_of(params, ids)
+        log = {"cluster": params["cluster"], "ids": all_ids, **measure_coverage(kept, wanted.since, wanted.until)}
+        return {**span, "log": log, "times": [find_entry_time(kept.chains, entry) for entry in params["entries"]]}
+    own, repository = find_binaries(params), open_repository(params, ids)
     make_directory(backups)
     parts: list[Part] = []
     gaps = [(wanted.since, wanted.until)]
     with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
         try:
             for kept in iter_backup_sets(params, ids, repository, directory, wanted.since):
-                found = parts_of(kept.chains, kept.snapshots, wanted.since, wanted.until)
-                parts, gaps = min((parts, gaps), found, key=missing)
+                found = choose_parts(kept.chains, kept.snapshots, wanted.since, wanted.until)
+                parts, gaps = min((parts, gaps), found, key=missing_seconds)
                 if not gaps:
                     break
         except SnapshotError:
             if not parts:
                 raise
-        reader = Reader(lambda version: able_to_read(own, version), directory, wanted)
+        reader = Reader(lambda version: compatible_binaries(own, version), directory, wanted)
         for part in parts:
             reader.read(part)
     changes = list(reader.changes)
@@ -515,7 +515,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
         "changes": [dataclasses.asdict(change) for change in (changes if wanted.oldest else reversed(changes))],
         "more": reader.total > len(changes),
         "gaps": gaps,
-        "warnings": hints(repository, gaps) if gaps else [],
+        "warnings": other_cluster_warnings(repository, gaps) if gaps else [],
         **span,
     }
 
@@ -523,7 +523,7 @@ def history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 def act(module: AnsibleModule) -> Result:
     """Lower the CPU priority of this process, read the history, and return the module's result."""
     os.nice(_NICE_INCREMENT)
-    return history(module.params, module.run_command)
+    return read_history(module.params, module.run_command)
 
 
 def main() -> None:

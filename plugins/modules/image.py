@@ -168,7 +168,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._deployment.containers import ENGINES, Engine
 from ..module_utils._deployment.releases.download import UrlFetcher
 from ..module_utils._deployment.releases.image import DesiredImage, InstallResult, desired_image, ensure
-from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 from ..module_utils._module_support.background import OPTIONS, in_background
 
 _REGISTRY_TIMEOUT_SECONDS = 10.0  # only used in check mode
@@ -184,7 +184,7 @@ def build_result(desired: DesiredImage, outcome: InstallResult) -> dict[str, t.A
         "name": str(desired.name),
         "source": outcome.source,
         "attempts": [attempt._asdict() for attempt in outcome.attempts],
-        "diff": difference(str(desired.name), *sides),
+        "diff": diff_entry(str(desired.name), *sides),
     }
 
 

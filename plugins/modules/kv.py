@@ -161,11 +161,11 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.client import Client, KeyPage, KeyValue, Write
-from ..module_utils._client.cluster import on_any
+from ..module_utils._client.cluster import request_from_any
 from ..module_utils._client.key_range import KeyRange, from_base64, is_stored_as, to_bytes
 from ..module_utils._client.keys import connected
 from ..module_utils._core.errors import InvalidInput, Unavailable
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 MAX_WRITE_ATTEMPTS = 5
 DELETE_BATCH_SIZE = 10_000  # the most keys that one request deletes, and that the result lists
@@ -186,7 +186,7 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
     new_value = _new_value(params)
     first: KeyValue | None = None
     for attempt in range(MAX_WRITE_ATTEMPTS):
-        entry = on_any(clients, lambda client: client.get(key))
+        entry = request_from_any(clients, lambda client: client.get(key))
         if attempt == 0:
             first = entry
         desired = entry.value if entry is not None and _is_as_desired(params, entry.value) else new_value
@@ -232,7 +232,7 @@ def _write_if_unchanged(
     Returns whether the transaction was applied.
     """
     revision = 0 if present is None else present.mod_revision
-    return on_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
+    return request_from_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
 
 
 def _prefix(params: t.Mapping[str, t.Any]) -> str:
@@ -275,7 +275,7 @@ def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool
 
 def _first_keys(clients: t.Sequence[Client], keys: KeyRange) -> KeyPage:
     """Read the first batch of key names in the range, together with the total number of keys in the range."""
-    return on_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=DELETE_BATCH_SIZE))
+    return request_from_any(clients, lambda client: client.get_range(keys, keys_only=True, limit=DELETE_BATCH_SIZE))
 
 
 def _delete_in_batches(clients: t.Sequence[Client], keys: KeyRange, page: KeyPage) -> None:
@@ -292,7 +292,7 @@ def _delete_in_batches(clients: t.Sequence[Client], keys: KeyRange, page: KeyPag
 
 
 def _delete_at_once(clients: t.Sequence[Client], keys: KeyRange) -> None:
-    on_any(clients, lambda client: client.delete_range(keys))
+    request_from_any(clients, lambda client: client.delete_range(keys))
 
 
 def _format_value(params: t.Mapping[str, t.Any], value: bytes | None) -> str | None:
@@ -319,7 +319,7 @@ def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | No
 def act(module: AnsibleModule) -> Result:
     """Connect to etcd, write or delete keys, and return the module's result."""
     params = module.params
-    with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
+    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         return converge(clients, params, check_mode=module.check_mode)
 
 

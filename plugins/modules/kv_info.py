@@ -91,7 +91,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.keys import FORMATS, connected, read_keys
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -101,7 +101,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         raise InvalidInput("The key is empty.", remedy="Set key, or set prefix=true to read all keys.")
     if params["limit"] < 0:
         raise InvalidInput(f"limit must not be negative, but is {params['limit']}.")
-    with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
+    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         entries, count = read_keys(
             clients, params["key"], prefix=params["prefix"], form=params["format"], limit=params["limit"]
         )

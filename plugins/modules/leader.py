@@ -113,11 +113,17 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.cluster import ClusterClient, cluster_client_of, require_endpoints
-from ..module_utils._cluster.health import MemberHealth, health_of, successor
+from ..module_utils._client.cluster import ClusterClient, create_cluster_client, require_endpoints
+from ..module_utils._cluster.health import MemberHealth, assess_health, choose_leader
 from ..module_utils._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
 from ..module_utils._machine.waiting import Waiting
-from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_from_params,
+    connection_spec,
+    run_module,
+)
 
 POLL_INTERVAL_SECONDS = 0.1
 
@@ -135,10 +141,10 @@ def transfer_leadership(
     previous: MemberHealth | None = None
     transferred = False
     while True:
-        now = health_of(*cluster.observe())
+        now = assess_health(*cluster.observe())
         problem: ClientError | Refused
         try:
-            target = successor(now, to=to, away_from=away_from)
+            target = choose_leader(now, to=to, away_from=away_from)
             leader = t.cast("MemberHealth", now.leader)
             previous = previous or leader
             if target is None or dry:
@@ -169,7 +175,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])
-    with contextlib.closing(cluster_client_of(params, connection_of(params))) as cluster_client:
+    with contextlib.closing(create_cluster_client(params, connection_from_params(params))) as cluster_client:
         previous, leader = transfer_leadership(
             cluster_client,
             to=params["to"] or "",

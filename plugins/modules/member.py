@@ -190,14 +190,20 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.cluster import cluster_client_of, require_endpoints
+from ..module_utils._client.cluster import create_cluster_client, require_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._cluster.member import reconcile
-from ..module_utils._cluster.member_step import desired_of
-from ..module_utils._cluster.quorum import joined_cluster
+from ..module_utils._cluster.member_step import parse_desired_member
+from ..module_utils._cluster.quorum import initial_cluster_for_join
 from ..module_utils._core.model import Member, encode
 from ..module_utils._deployment.files import note_change
-from ..module_utils._module_support.argspec import ArgumentSpec, check_waits, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import (
+    ArgumentSpec,
+    check_waits,
+    connection_from_params,
+    connection_spec,
+    run_module,
+)
 
 
 def argument_spec() -> ArgumentSpec:
@@ -234,9 +240,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])
-    connection = connection_of(params)
-    desired = desired_of(params)
-    with contextlib.closing(cluster_client_of(params, connection)) as cluster_client:
+    connection = connection_from_params(params)
+    desired = parse_desired_member(params)
+    with contextlib.closing(create_cluster_client(params, connection)) as cluster_client:
         outcome = reconcile(
             cluster_client,
             desired,
@@ -252,7 +258,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     return {
         "changed": outcome.changed,
         "members": [_member_fields(listed) for listed in outcome.after],
-        "initial_cluster": joined_cluster(outcome.after, "" if member is None else member.id, params["name"] or ""),
+        "initial_cluster": initial_cluster_for_join(
+            outcome.after, "" if member is None else member.id, params["name"] or ""
+        ),
         "waited": round(outcome.waited, 3),
         **({} if member is None else {"member": _member_fields(member)}),
         "diff": {"before": _diff_side(outcome.before), "after": _diff_side(outcome.after)},

@@ -95,10 +95,16 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.address import http_parts
 from ..module_utils._core.errors import InvalidInput, Refused
-from ..module_utils._core.finding import LOG_WRITE, finding, longest_write, slow_writes, waiting_share
+from ..module_utils._core.finding import (
+    MAX_WAL_WRITE_SECONDS,
+    cpu_wait_share,
+    finding,
+    slow_writes_text,
+    write_latency_limit,
+)
 from ..module_utils._core.text import printable
 from ..module_utils._machine.disk_latency import time_writes
-from ..module_utils._machine.progress import processor_times
+from ..module_utils._machine.progress import cpu_times
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, run_module
 from ..module_utils._rollout.relay import PEER_PORT, blocked
 
@@ -136,12 +142,14 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     verify_ports(params["host"], params["peers"], params["timeout"])
     if not params["log_dir"]:
         return {}
-    before = processor_times(os.getpid())
+    before = cpu_times(os.getpid())
     times = time_writes(params["log_dir"])
-    waits = waiting_share(*processor_times(os.getpid()).since(before))
+    waits = cpu_wait_share(*cpu_times(os.getpid()).since(before))
     warnings = []
-    if times is not None and times.percentile >= longest_write(LOG_WRITE, waits):
-        evidence = slow_writes(times.writes, f"writes in {times.directory}", times.percentile, LOG_WRITE)
+    if times is not None and times.percentile >= write_latency_limit(MAX_WAL_WRITE_SECONDS, waits):
+        evidence = slow_writes_text(
+            times.writes, f"writes in {times.directory}", times.percentile, MAX_WAL_WRITE_SECONDS
+        )
         warnings.append(printable(str(finding("disk-slow", params["host"], evidence))))
     return {"disk": None if times is None else times._asdict(), "warnings": warnings}
 

@@ -105,15 +105,15 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._deployment.proxy import run
-from ..module_utils._deployment.stateless import World, remove
+from ..module_utils._deployment.stateless import ServiceContext, remove
 from ..module_utils._deployment.systemd import SystemdService
-from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Start, update or remove the proxy's systemd service, and return the module's result."""
     params = module.params
-    world = World(SystemdService(params["service"], module.run_command), dry=module.check_mode)
+    world = ServiceContext(SystemdService(params["service"], module.run_command), dry=module.check_mode)
     if params["state"] == "absent":
         outcome = remove(world)
     else:
@@ -123,7 +123,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": bool(outcome.actions),
         "actions": outcome.actions,
         "pid": outcome.pid,
-        "diff": difference(f"{params['service']}.service", outcome.before or "", outcome.after or ""),
+        "diff": diff_entry(f"{params['service']}.service", outcome.before or "", outcome.after or ""),
     }
 
 

@@ -86,7 +86,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.restore import programs_of_release
+from ..module_utils._backup.restore import release_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._client.client import Client
 from ..module_utils._client.transport import local_url
@@ -96,19 +96,19 @@ from ..module_utils._deployment.service import Service
 from ..module_utils._instance.instance import (
     DesiredServer,
     Instance,
+    build_service,
     connector,
-    instance_of,
-    owner_of,
-    paths_of,
+    host_path_mapper,
+    instance_from_params,
+    owner_from_params,
     process_observer,
-    service_of,
     stop,
 )
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     check_waits,
-    connection_of,
+    connection_from_params,
     connection_spec,
     instance_spec,
     run_module,
@@ -134,11 +134,11 @@ def reconnect_members(module: AnsibleModule) -> list[str]:
     Does nothing and returns an empty list if the member is healthy, because the cluster has then regained its quorum.
     """
     params = module.params
-    instance = instance_of(params)
-    service = service_of(instance, module.run_command)
+    instance = instance_from_params(params)
+    service = build_service(instance, module.run_command)
     connect = connector(
         instance,
-        connection_of(params),
+        connection_from_params(params),
         module.run_command,
         transport=params["transport"],
         desired=DesiredServer(params["environment"], params["unit"]),
@@ -151,7 +151,7 @@ def reconnect_members(module: AnsibleModule) -> list[str]:
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(contextlib.closing(connect(url))) for url in params["endpoints"]]
         return actions + reconnect(
-            programs_of_release(params["release"], params["config_dir"], module.run_command),
+            release_binaries(params["release"], params["config_dir"], module.run_command),
             _host_environment(instance, params),
             _owner_ids(params),
             {member_id: tuple(urls) for member_id, urls in params["peer_urls"].items()},
@@ -175,14 +175,14 @@ def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:
 
 def _host_environment(instance: Instance, params: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Return the server's environment, with paths in a container translated to paths on the host."""
-    path_on_host = paths_of(instance, params["unit"])
+    path_on_host = host_path_mapper(instance, params["unit"])
     values = {name: str(value) for name, value in params["environment"].items()}
     return {name: path_on_host(value) if value.startswith("/") else value for name, value in values.items()}
 
 
 def _owner_ids(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
     """Return the UID and GID for the temporary server, or ``None`` for a Procfile or if the module is not root."""
-    owner = owner_of(params)
+    owner = owner_from_params(params)
     return None if params["deployment"] == "procfile" or owner.unprivileged else owner.ids()
 
 

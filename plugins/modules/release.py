@@ -217,12 +217,18 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.url_passwords import with_password
-from ..module_utils._deployment.releases.desired import UPSTREAM, DesiredRelease, desired_release, passwords, programs
+from ..module_utils._deployment.releases.desired import (
+    UPSTREAM,
+    DesiredRelease,
+    binary_names,
+    desired_release,
+    password_masks,
+)
 from ..module_utils._deployment.releases.download import UrlFetcher
 from ..module_utils._deployment.releases.go_build import GoBuilder
-from ..module_utils._deployment.releases.release import InstallResult, Release, ensure, how_far
+from ..module_utils._deployment.releases.release import InstallResult, Release, describe_progress, ensure
 from ..module_utils._deployment.releases.sources import NOT_CACHED
-from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 from ..module_utils._module_support.background import OPTIONS, in_background
 from ..module_utils._module_support.compat import mask
 
@@ -252,7 +258,7 @@ def _diff_side(release: Release | None) -> dict[str, t.Any]:
 
 def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
     """Build the module's result, including its ``diff``, from the outcome of the installation."""
-    names, before = programs(desired.version), _diff_side(outcome.before)
+    names, before = binary_names(desired.version), _diff_side(outcome.before)
     after = {"version": str(desired.version), "files": sorted(names)} if outcome.changed else before
     return {
         "changed": outcome.changed,
@@ -263,7 +269,7 @@ def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, 
         "source": outcome.after.source if outcome.after else "",
         "checksum": outcome.after.checksum if outcome.after else "",
         "attempts": [attempt._asdict() for attempt in outcome.attempts],
-        "diff": difference(desired.dest, before, after),
+        "diff": diff_entry(desired.dest, before, after),
     }
 
 
@@ -281,7 +287,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Install the release unless it is installed, and return the result or the progress of the background job."""
     known_urls = module.params["passwords_from"] or ()
     params = {**module.params, "sources": [with_password(url, known_urls) for url in module.params["sources"]]}
-    mask(module, passwords([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
+    mask(module, password_masks([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
     run = functools.partial(module.run_command, handle_exceptions=False)
     machine, cache = os.uname().machine, params["cache"] or ""
     fetcher = UrlFetcher(params["timeout"])
@@ -303,7 +309,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         )
         return {**_build_result(desired, outcome), "warnings": [*outcome.warnings, *_source_warnings(desired, outcome)]}
 
-    return in_background(install, lambda: how_far(desired), params)
+    return in_background(install, lambda: describe_progress(desired), params)
 
 
 def main() -> None:

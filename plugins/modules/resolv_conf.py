@@ -126,15 +126,15 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.dns.resolv_conf import PATH, resolv_conf_of
+from ..module_utils._discovery.dns.resolv_conf import PATH, host_resolv_conf
 from ..module_utils._discovery.dns.resolv_conf_text import parse
 from ..module_utils._discovery.dns.resolver import use_dnspython
-from ..module_utils._module_support.argspec import ArgumentSpec, difference, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Set the nameservers in ``/etc/resolv.conf`` or restore the previous file, and return the module's result."""
-    params, resolv_conf = module.params, resolv_conf_of(module)
+    params, resolv_conf = module.params, host_resolv_conf(module)
     if params["state"] == "present":
         use_dnspython()
     observed = resolv_conf.observe()
@@ -151,7 +151,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": outcome.changed,
         **{name: getattr(observed, name) for name in ("managed", "owner", "kind", "target")},
         "nameservers": list(parse(outcome.after).nameservers),
-        "diff": difference(PATH, outcome.before, outcome.after),
+        "diff": diff_entry(PATH, outcome.before, outcome.after),
         "warnings": outcome.warnings,
     }
 

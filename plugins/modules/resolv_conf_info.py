@@ -88,13 +88,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.dns.resolv_conf import resolv_conf_of
+from ..module_utils._discovery.dns.resolv_conf import host_resolv_conf
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Read ``/etc/resolv.conf``, and return its settings and the program that manages it as the module's result."""
-    observed = resolv_conf_of(module).observe()
+    observed = host_resolv_conf(module).observe()
     return {
         **{name: getattr(observed, name) for name in ("kind", "target", "managed", "owner")},
         "nameservers": list(observed.content.nameservers),

@@ -234,9 +234,9 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup import restore
-from ..module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ..module_utils._backup.point_in_time import snapshot_from_archive, snapshot_from_repository
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.binaries import Programs, programs_of
+from ..module_utils._backup.snapshot.binaries import Binaries, instance_binaries
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._backup.snapshot.files import RepositoryMissing, Snapshot, SnapshotError
 from ..module_utils._backup.snapshot.order import CLOCK_SKEW_SECONDS, is_in_future
@@ -244,16 +244,16 @@ from ..module_utils._backup.snapshot.unprivileged import Ids, find_owner
 from ..module_utils._backup.snapshot.verification import Cluster
 from ..module_utils._backup.wal_archive.candidates import Candidate, clusters_text
 from ..module_utils._backup.wal_archive.own_backups import Compared, OwnBackups
-from ..module_utils._backup.wal_archive.stored import Kept, kept_of
+from ..module_utils._backup.wal_archive.stored import ClusterBackups, find_cluster_backups
 from ..module_utils._client.keys import connected
-from ..module_utils._core.duration import moment_text, utc_text
+from ..module_utils._core.duration import time_text, utc_text
 from ..module_utils._core.errors import InvalidInput, PermissionDenied, Refused, Unauthenticated
 from ..module_utils._core.identity import Identity
 from ..module_utils._core.model import Space, fill
 from ..module_utils._core.text import variable_option
 from ..module_utils._data_directory import datadir
 from ..module_utils._deployment.files import Files
-from ..module_utils._instance.instance import instance_of, owner_of, service_of, stop
+from ..module_utils._instance.instance import build_service, instance_from_params, owner_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.files import remove_file
 from ..module_utils._machine.owner_files import read_file
@@ -261,7 +261,7 @@ from ..module_utils._machine.service_user import Owner
 from ..module_utils._machine.waiting import Waiting
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    connection_of,
+    connection_from_params,
     connection_spec,
     instance_spec,
     run_module,
@@ -362,17 +362,17 @@ def provide_snapshot(module: AnsibleModule) -> Result:
     params = module.params
     if params["source"] == "file":
         return _copy_for_fetch(params["snapshot"], params["copy_to"])
-    kept = restore.kept_snapshot(params["data_dir"])
+    kept = restore.staged_snapshot_path(params["data_dir"])
     _remove_kept_snapshot(kept)  # a killed run may have left this file behind
-    if params["source"] == "data" and params["backups"] == datadir.beside(params["data_dir"]):
+    if params["source"] == "data" and params["backups"] == datadir.staging_path(params["data_dir"]):
         if module.check_mode:
             module.warn("The test restore ends here, because the data belongs to an interrupted restore.")
             return {"changed": False, "actions": []}
-        restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
+        restore.move_into_place(params["data_dir"], params["wal_dir"] or "", time.time())
         params["backups"] = None
-    with restore.workplace(params["data_dir"]) as directory:
+    with restore.work_directory(params["data_dir"]) as directory:
         file = os.path.join(directory, SNAPSHOT_FILE_NAME)
-        shown = os.path.join(datadir.beside(params["data_dir"]), SNAPSHOT_FILE_NAME)
+        shown = os.path.join(datadir.staging_path(params["data_dir"]), SNAPSHOT_FILE_NAME)
         programs = _release_binaries(module)
         if programs is None:
             module.warn("The test restore ends here, because this host lacks binaries that a real restore installs.")
@@ -388,7 +388,7 @@ def provide_snapshot(module: AnsibleModule) -> Result:
         return {"changed": False, "actions": [f"read {shown}"], **result}
 
 
-def _build_snapshot(module: AnsibleModule, programs: Programs, file: str) -> Result:
+def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Result:
     """Build the snapshot in ``file`` from the member's data, the restic repository or the local WAL archive.
 
     Returns the fields ``snapshot`` and ``progress`` of the module's result, as far as they apply to the source.
@@ -407,8 +407,8 @@ def _build_snapshot(module: AnsibleModule, programs: Programs, file: str) -> Res
             )
         repository = _repository(params)
         others = repository.verified_others()
-        snapshot = stored_moment(programs, repository, cluster, file, moment)
-        owner = Kept((), (snapshot,)).identity
+        snapshot = snapshot_from_repository(programs, repository, cluster, file, moment)
+        owner = ClusterBackups((), (snapshot,)).identity
         with open(f"{file}{_IDS_SUFFIX}", "w", encoding="utf-8") as stream:
             json.dump(snapshot.ids if identity.is_same(owner) else (), stream)
         text = f"cluster {cluster}: the snapshot belongs to {owner.label}"
@@ -418,7 +418,7 @@ def _build_snapshot(module: AnsibleModule, programs: Programs, file: str) -> Res
         return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
     if moment is None or moment > _archived_until(params):
         Schedule(params["service"], params["config_dir"], module.run_command).flush_log()
-    snapshot = snapshot_of_moment(
+    snapshot = snapshot_from_archive(
         programs,
         params["backups"],
         cluster,
@@ -438,7 +438,7 @@ def _archived_until(params: t.Mapping[str, t.Any]) -> float:
 
     Archives that end in the future are ignored.
     """
-    kept = kept_of(params["backups"], params["cluster"], _identity(params).ids)
+    kept = find_cluster_backups(params["backups"], params["cluster"], _identity(params).ids)
     ends = (chain.pieces[-1].until for chain in kept.chains)
     return max((until for until in ends if not is_in_future(until, time.time())), default=0.0)
 
@@ -459,7 +459,7 @@ def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str
     else:
         advice = f"run `restic restore {last.entry_id[:8]} --target DIR`, and set etcd_restore to the resulting file"
     return (
-        f". A backup of {moment_text(last.time)} has a later timestamp, but only has revision {last.revision:,}. "
+        f". A backup of {time_text(last.time)} has a later timestamp, but only has revision {last.revision:,}. "
         "Either the clock was ahead at that time, or the machines were later reset to a disk image. To restore that "
         f"backup instead, {advice}"
     )
@@ -476,14 +476,14 @@ def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
     return OwnBackups(_identity(params), params["cluster"], params["restic"], option=option, **limits)
 
 
-def _release_binaries(module: AnsibleModule) -> Programs | None:
+def _release_binaries(module: AnsibleModule) -> Binaries | None:
     """Return the binaries of the release to restore with.
 
     Returns ``None`` in check mode if etcd, or restic when it is needed, is not installed yet.
     """
     params = module.params
     try:
-        programs = restore.programs_of_release(
+        programs = restore.release_binaries(
             params["release"], params["config_dir"], module.run_command, _service_ids(params)
         )
     except SnapshotError:
@@ -501,7 +501,7 @@ def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
     is an unassigned ID.
     """
     with contextlib.suppress(KeyError):
-        ids = owner_of(params).ids()
+        ids = owner_from_params(params).ids()
         if os.geteuid() == 0 and ids[0] != 0:
             return ids
     return find_owner(params["data_dir"])
@@ -522,7 +522,7 @@ def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> No
     """
     if furthest.time < now - _MAX_ARCHIVE_AGE_SECONDS <= archived_until:
         raise Refused(
-            f"The cluster had revision {furthest.revision:,} at {moment_text(furthest.time)}, and has since continued "
+            f"The cluster had revision {furthest.revision:,} at {time_text(furthest.time)}, and has since continued "
             "from an older state. Neither state has all writes.",
             remedy=f"Choose a state: -e etcd_restore={utc_text(furthest.time)}, or "
             f"-e etcd_restore={utc_text(archived_until)}.",
@@ -536,16 +536,16 @@ def verify_age(reached: float, now: float, service: str) -> None:
     """
     if reached < now - _MAX_ARCHIVE_AGE_SECONDS:
         raise Refused(
-            f"The WAL archive on this host ends at {moment_text(reached)}, so a restore would lose all later writes.",
+            f"The WAL archive on this host ends at {time_text(reached)}, so a restore would lose all later writes.",
             remedy=f"Check `journalctl --unit={service}-backup-log` on this host. To restore anyway, add "
             f"-e etcd_restore={utc_text(math.ceil(reached))}.",
         )
 
 
-def _with_connection(programs: Programs, params: t.Mapping[str, t.Any]) -> Programs:
+def _with_connection(programs: Binaries, params: t.Mapping[str, t.Any]) -> Binaries:
     """Return the same binaries, with the etcdctl settings and the login for the member on this host."""
     login = {"ETCDCTL_USER": params["user"], "ETCDCTL_PASSWORD": params["password"]} if params["user"] else {}
-    return Programs(programs.directory, {**programs_of(params["config_dir"]).connection, **login})
+    return Binaries(programs.directory, {**instance_binaries(params["config_dir"]).connection, **login})
 
 
 def _copy_for_fetch(source: str, directory: str) -> Result:
@@ -553,9 +553,13 @@ def _copy_for_fetch(source: str, directory: str) -> Result:
 
     The file with the cluster IDs of the snapshot is copied too, if it exists.
     """
-    (name,) = restore.hand_over([source], directory)
+    (name,) = restore.copy_for_fetch([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
-    ids = restore.hand_over([f"{source}{_IDS_SUFFIX}"], directory) if os.path.exists(f"{source}{_IDS_SUFFIX}") else []
+    ids = (
+        restore.copy_for_fetch([f"{source}{_IDS_SUFFIX}"], directory)
+        if os.path.exists(f"{source}{_IDS_SUFFIX}")
+        else []
+    )
     return {"changed": False, "copied": [SNAPSHOT_FILE_NAME, *ids], "actions": [f"read {source}"]}
 
 
@@ -573,12 +577,12 @@ def prepare_data(module: AnsibleModule) -> Result:
     """
     params = module.params
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
-    kept = restore.kept_snapshot(data_dir)
+    kept = restore.staged_snapshot_path(data_dir)
     if not params["keep"]:
         _remove_kept_snapshot(kept)  # a killed run may have left this file behind
     ids_file = f"{kept}{_IDS_SUFFIX}" if params["keep"] else params["former_ids_file"] or ""
     former_ids = (*params["former_ids"], *_read_previous_ids(ids_file))
-    owner = owner_of(params)
+    owner = owner_from_params(params)
     if module.check_mode and owner.missing():
         owner = Owner.current()
     elif owner.missing():
@@ -599,7 +603,7 @@ def prepare_data(module: AnsibleModule) -> Result:
         restore.verify_quota(Space(os.path.getsize(snapshot), params["quota"]))
         content = restore.prepare(programs, snapshot, member, data_dir, wal_dir, owner, rehearse=params["rehearse"])
         if not module.check_mode:
-            restore.keep_beginning(programs, params["config_dir"], data_dir, wal_dir, member)
+            restore.stage_base_snapshot(programs, params["config_dir"], data_dir, wal_dir, member)
     except BaseException:
         restore.discard(data_dir, wal_dir)
         raise
@@ -621,9 +625,9 @@ def place_data(module: AnsibleModule) -> Result:
     waiting = Waiting("the stop of the other members", time.monotonic(), _PEER_STOP_TIMEOUT_SECONDS)
     while reachable(params["stop_after"], 1.0) and not waiting.is_over(time.monotonic()):
         time.sleep(_POLL_INTERVAL_SECONDS)
-    done = stop(service_of(instance_of(params), module.run_command), check_mode=False)
-    done += restore.place(params["data_dir"], params["wal_dir"] or "", time.time())
-    restore.place_beginning(params["config_dir"], params["data_dir"])
+    done = stop(build_service(instance_from_params(params), module.run_command), check_mode=False)
+    done += restore.move_into_place(params["data_dir"], params["wal_dir"] or "", time.time())
+    restore.publish_base_snapshot(params["config_dir"], params["data_dir"])
     return {"changed": True, "actions": done}
 
 
@@ -637,7 +641,7 @@ def verify_restored_cluster(module: AnsibleModule) -> Result:
     if module.check_mode:
         return {"changed": False, "actions": []}
     params = module.params
-    with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
+    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         try:
             return {"changed": False, "actions": restore.verify_cluster(clients, time, _VERIFY_TIMEOUT_SECONDS)}
         except (PermissionDenied, Unauthenticated) as error:

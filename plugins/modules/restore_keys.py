@@ -185,20 +185,20 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.module_binaries import programs_for
-from ..module_utils._backup.point_in_time import snapshot_of_moment
+from ..module_utils._backup.module_binaries import module_binaries
+from ..module_utils._backup.point_in_time import snapshot_from_archive
 from ..module_utils._backup.schedule import Schedule
-from ..module_utils._backup.snapshot.database import database_in
+from ..module_utils._backup.snapshot.database import open_database
 from ..module_utils._backup.snapshot.directory import locked
 from ..module_utils._backup.snapshot.files import PARTIAL
 from ..module_utils._backup.snapshot.verification import Cluster
 from ..module_utils._client.keys import connected
-from ..module_utils._cluster.keys.restore import NAMED, Restored, Restorer, distinct, text_of
+from ..module_utils._cluster.keys.restore import MAX_NAMED_KEYS, Restored, Restorer, distinct_prefixes, format_restored
 from ..module_utils._core.model import RunCommand
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
-    connection_of,
+    connection_from_params,
     connection_spec,
     run_module,
 )
@@ -239,17 +239,17 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterato
         Schedule(params["service"], params["config_dir"], run).flush_log()
     with locked(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as temporary:
         file = os.path.join(temporary, "moment.db")
-        programs, moment = programs_for(params), float(params["moment"])
+        programs, moment = module_binaries(params), float(params["moment"])
         ids = Cluster.known_ids(programs)
-        snapshot_of_moment(programs, backups, params["cluster"], file, moment, ids=ids)
+        snapshot_from_archive(programs, backups, params["cluster"], file, moment, ids=ids)
         yield file
 
 
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> Restored:
     """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed."""
-    prefixes = distinct(params["prefixes"])
-    with source_snapshot(params, run) as snapshot, database_in(snapshot) as database, connected(
-        params["endpoints"], connection_of(params), params["transport"]
+    prefixes = distinct_prefixes(params["prefixes"])
+    with source_snapshot(params, run) as snapshot, open_database(snapshot) as database, connected(
+        params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
         restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])
         return restorer.run(prefixes, check_mode=check_mode)
@@ -265,7 +265,7 @@ def build_diff(restored: Restored) -> dict[str, str]:
         **dict.fromkeys(restored.created.names, ""),
         **dict.fromkeys(restored.updated.names, ": the value in the snapshot"),
     }
-    names = sorted({*before, *after})[:NAMED]
+    names = sorted({*before, *after})[:MAX_NAMED_KEYS]
     return {
         side: "".join(f"{name}{notes[name]}\n" for name in names if name in notes)
         for side, notes in (("before", before), ("after", after))
@@ -275,7 +275,7 @@ def build_diff(restored: Restored) -> dict[str, str]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Restore the keys, and return the module's result with a summary in ``msg``."""
     restored = restore(module.params, module.run_command, check_mode=module.check_mode)
-    text = text_of(restored, check_mode=module.check_mode)
+    text = format_restored(restored, check_mode=module.check_mode)
     return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}
 
 

@@ -107,9 +107,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.accounts import Accounts, open_accounts
 from ..module_utils._cluster.users.changes import ACCESS, desired_permissions, parse_permissions, show_permissions
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -136,7 +136,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, converge the role, and return the module's result."""
-    with accounts_of(module.params, connection_of(module.params), dry=module.check_mode) as accounts:
+    with open_accounts(module.params, connection_from_params(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 
 

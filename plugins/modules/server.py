@@ -420,30 +420,36 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._core.errors import InvalidInput, Refused
-from ..module_utils._core.model import FenceRecord, decode, fill, hides
+from ..module_utils._core.model import FenceRecord, decode, fill, is_masked
 from ..module_utils._data_directory import datadir as _datadir
 from ..module_utils._deployment.files import PREVIOUS
-from ..module_utils._deployment.relocation import Places, how_far, planned
+from ..module_utils._deployment.relocation import DataDirectories, describe_progress, plan_moves
 from ..module_utils._deployment.startup_files import digests
 from ..module_utils._deployment.unsafe_paths import InstancePaths, correct_unsafe_paths, writable_directories
-from ..module_utils._instance.instance import decommission, instance_of, paths_of, places_of_data, stop
+from ..module_utils._instance.instance import (
+    decommission,
+    find_data_directories,
+    host_path_mapper,
+    instance_from_params,
+    stop,
+)
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.mounts import is_below
 from ..module_utils._machine.service_user import Owner
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     check_waits,
-    connection_of,
+    connection_from_params,
     connection_spec,
-    difference,
+    diff_entry,
     instance_spec,
     run_module,
 )
 from ..module_utils._module_support.background import OPTIONS, in_background
-from ..module_utils._rollout.absence import change_absence
+from ..module_utils._rollout.absence import change_drain_state
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.fencing import update_fencing
-from ..module_utils._rollout.handover import Handover
+from ..module_utils._rollout.handover import Unadoption
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.update import ServerUpdate
 
@@ -504,13 +510,13 @@ def server_spec() -> ArgumentSpec:
     )
 
 
-def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
+def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     """Build the update request from the module's options.
 
     :raises InvalidInput: ``bootstrap_environment`` was derived from a result in which Ansible has masked a password.
     """
     bootstrap = params["bootstrap_environment"]
-    hidden = sorted(key for key, value in (bootstrap or {}).items() if hides(str(value)))
+    hidden = sorted(key for key, value in (bootstrap or {}).items() if is_masked(str(value)))
     if hidden:
         raise InvalidInput(
             f"bootstrap_environment: a password also occurs in {', '.join(hidden)}, where Ansible masked it.",
@@ -533,7 +539,9 @@ def request_of(params: t.Mapping[str, t.Any]) -> UpdateRequest:
 
 def _module_context(module: AnsibleModule) -> Context:
     """Build the update context, which gives access to the instance's service, files and cluster."""
-    return build_context(module.params, module.run_command, connection_of(module.params), check_mode=module.check_mode)
+    return build_context(
+        module.params, module.run_command, connection_from_params(module.params), check_mode=module.check_mode
+    )
 
 
 def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
@@ -543,7 +551,7 @@ def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
     return {
         **{name: getattr(update_result, name) for name in shared},
         "changes": [dataclasses.asdict(change) for change in update_result.changes],
-        "diff": [difference(key, _diff_text(before[key]), _diff_text(after[key])) for key in before],
+        "diff": [diff_entry(key, _diff_text(before[key]), _diff_text(after[key])) for key in before],
     }
 
 
@@ -576,10 +584,10 @@ def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
     params, files = module.params, context.files
     paths = InstancePaths(params["config_dir"], params["owner"])
     if params["state"] == "started":
-        request = request_of(params)
+        request = build_request(params)
         paths = dataclasses.replace(
             paths,
-            release_dir=instance_of(params).tool.directory,
+            release_dir=instance_from_params(params).tool.directory,
             release=request.release,
             writable=writable_directories(request.data_dir, request.wal_dir),
         )
@@ -588,7 +596,7 @@ def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
     return correct_unsafe_paths(paths, check_mode=module.check_mode)
 
 
-def _refuse_foreign_directories(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
+def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: Owner) -> None:
     """Check that each of ``directories`` that is outside ``data_dir`` belongs to the service user.
 
     The paths come from the environment of the server's process, which a compromised server can change.
@@ -616,8 +624,8 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     """
     params = module.params
     if params["state"] == "started":
-        request = request_of(params)
-        on_host = paths_of(instance_of(params), request.unit)
+        request = build_request(params)
+        on_host = host_path_mapper(instance_from_params(params), request.unit)
         request = dataclasses.replace(
             request, environment={**request.environment, **digests(request.environment, on_host)}
         )
@@ -630,15 +638,15 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
         return UpdateResult(actions=stop(context.service, check_mode=module.check_mode, for_good=False))
     if params["state"] == "unadopted":
         limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime")}
-        returned = Handover(context, **limits, check_mode=module.check_mode).run()
+        returned = Unadoption(context, **limits, check_mode=module.check_mode).run()
         if returned.changed or not context.files.is_managed():  # a killed run may have left the timer behind
             schedule = Schedule(params["service"], params["config_dir"], module.run_command)
             returned.actions += schedule.remove(check_mode=module.check_mode)
         return returned
     if params["state"] in ("away", "back"):
-        return change_absence(context, params, check_mode=module.check_mode)
+        return change_drain_state(context, params, check_mode=module.check_mode)
     process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
-    data_dir, wal_dir = places_of_data(instance_of(params), context.service, written, process)
+    data_dir, wal_dir = find_data_directories(instance_from_params(params), context.service, written, process)
     data = context.data(data_dir, wal_dir)
     grown = params["last_index"] is not None and (data.last_index or 0) > params["last_index"]
     if not data.initialised and params["member_id"]:  # the data may have been moved to data_dir by hand
@@ -655,7 +663,7 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     if wal_dir and data.initialised:
         directories.append(data.wal_path)
     if written is not None:
-        _refuse_foreign_directories(directories, params["data_dir"], context.owner)
+        _check_directory_owners(directories, params["data_dir"], context.owner)
     schedule = Schedule(params["service"], params["config_dir"], module.run_command)
     actions = schedule.remove(check_mode=module.check_mode)
     actions += decommission(
@@ -675,11 +683,15 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
 
 def _copies_data(module: AnsibleModule) -> bool:
     """Return whether the server's data has to be copied to another file system."""
-    context, request = _module_context(module), request_of(module.params)
+    context, request = _module_context(module), build_request(module.params)
     written = context.files.parse(context.files.environment() or "") or None
     process = None if written else context.observe(context.service.observed().main_pid)
-    present = places_of_data(instance_of(module.params), context.service, written, process)
-    moves = planned(Places.of(*present), Places.of(request.data_dir, request.wal_dir), context.files.path(PREVIOUS))
+    present = find_data_directories(instance_from_params(module.params), context.service, written, process)
+    moves = plan_moves(
+        DataDirectories.of(*present),
+        DataDirectories.of(request.data_dir, request.wal_dir),
+        context.files.path(PREVIOUS),
+    )
     return any(move.size for move in moves)
 
 
@@ -692,7 +704,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         return build_result(update(module))
 
     def progress() -> str:
-        copied = how_far(os.path.join(params["config_dir"], PREVIOUS))
+        copied = describe_progress(os.path.join(params["config_dir"], PREVIOUS))
         return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
 
     may_copy = params["state"] == "started" and params["return_after"] and not module.check_mode

@@ -1387,20 +1387,20 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import encode
 from ..module_utils._instance.instance import (
+    build_service,
     connector,
-    instance_of,
-    instance_that_runs,
-    paths_of,
+    host_path_mapper,
+    instance_from_params,
+    match_running_server,
     running_servers,
-    service_of,
 )
-from ..module_utils._instance.observe import BackupPlace, observe
+from ..module_utils._instance.observe import BackupQuery, observe
 from ..module_utils._instance.performance import measure
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.unresponsive import require_responsive
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
-    connection_of,
+    connection_from_params,
     connection_spec,
     instance_spec,
     run_module,
@@ -1410,12 +1410,12 @@ from ..module_utils._module_support.argspec import (
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Observe the etcd instance on this host, and return the observed state as the module's result."""
     params, run = module.params, module.run_command
-    instance = instance_of(params)
+    instance = instance_from_params(params)
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
     servers = running_servers(instance.service, run) if params["any_service"] else []
-    instance = instance_that_runs(instance, servers)
-    connect = connector(instance, connection_of(params), run, transport=params["transport"])
-    backup = BackupPlace(
+    instance = match_running_server(instance, servers)
+    connect = connector(instance, connection_from_params(params), run, transport=params["transport"])
+    backup = BackupQuery(
         *(params[name] for name in ("backup_dir", "cluster", "backup_digest", "verify_backup", "moment"))
     )
     wanted: dict[str, t.Any] = {name: params[name] or "" for name in ("version", "release_path", "package", "wal_dir")}
@@ -1448,7 +1448,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     server = encode(observed)
     server["files"].update(definition=observed.files.unit, former=observed.files.previous)
     if params["performance"]:
-        service, on_host = service_of(instance, run), paths_of(instance, observed.files.unit or "")
+        service, on_host = build_service(instance, run), host_path_mapper(instance, observed.files.unit or "")
         performance = measure(observed, connect, service, on_host)
         server["performance"] = None if performance is None else encode(performance)
     services = [other.unit for other in servers]

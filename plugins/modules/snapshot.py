@@ -216,32 +216,32 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.module_binaries import programs_for
-from ..module_utils._backup.point_in_time import replay_of, snapshot_of_moment
-from ..module_utils._backup.restore import hand_over
+from ..module_utils._backup.module_binaries import module_binaries
+from ..module_utils._backup.point_in_time import plan_replay, snapshot_from_archive
+from ..module_utils._backup.restore import copy_for_fetch
 from ..module_utils._backup.schedule import report
-from ..module_utils._backup.snapshot.binaries import Programs
-from ..module_utils._backup.snapshot.directory import locked, service_user_of, verify_directory
+from ..module_utils._backup.snapshot.binaries import Binaries
+from ..module_utils._backup.snapshot.directory import locked, service_user_name, verify_directory
 from ..module_utils._backup.snapshot.files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, prune
 from ..module_utils._backup.snapshot.repository import storing
 from ..module_utils._backup.snapshot.restic import Restic
 from ..module_utils._backup.snapshot.scheduled import take_and_prune
-from ..module_utils._backup.snapshot.stored_note import note_of
+from ..module_utils._backup.snapshot.stored_note import note_path
 from ..module_utils._backup.snapshot.verification import Cluster
-from ..module_utils._backup.wal_archive.pieces import stamp_of
-from ..module_utils._core.duration import seconds_of
+from ..module_utils._backup.wal_archive.pieces import format_timestamp
+from ..module_utils._core.duration import parse_duration
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
 
 
-def build_point_in_time_snapshot(programs: Programs, directory: str, cluster: str, moment: float) -> Snapshot:
+def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
     """Build a snapshot of the time ``moment`` from the WAL archive, store it in ``directory``, and return it."""
-    name = f"{plain_name(cluster)}-{stamp_of(moment)}-moment.db"
-    service_user = service_user_of(programs.owner)
+    name = f"{plain_name(cluster)}-{format_timestamp(moment)}-moment.db"
+    service_user = service_user_name(programs.owner)
     with locked(directory, service_user), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
         file = os.path.join(temporary, name)
         ids = Cluster.known_ids(programs)
-        snapshot = snapshot_of_moment(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
+        snapshot = snapshot_from_archive(programs, directory, cluster, file, moment, lambda: Cluster(programs), ids)
         return keep_snapshot(snapshot, directory)
 
 
@@ -253,14 +253,14 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
     """
     params = module.params
     try:
-        keep = seconds_of(params["keep"]) if params["keep"] else 0
+        keep = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    programs = programs_for(params)
+    programs = module_binaries(params)
     if module.check_mode:
-        verify_directory(params["path"], service_user_of(programs.owner))
+        verify_directory(params["path"], service_user_name(programs.owner))
         if params["moment"]:
-            replay_of(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))
+            plan_replay(params["path"], params["cluster"], float(params["moment"]), Cluster.known_ids(programs))
         return {"changed": True, "removed": []}
     if params["moment"]:
         snapshot = build_point_in_time_snapshot(programs, params["path"], params["cluster"], float(params["moment"]))
@@ -271,7 +271,7 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
     if params["restic"]:
         repository = Restic(params["cluster"], params["restic"])
         try:
-            note = note_of(params["path"], params["cluster"], params["config_dir"] or "")
+            note = note_path(params["path"], params["cluster"], params["config_dir"] or "")
             with storing(repository, programs, note, new=params["new_repository"]):
                 unpruned = repository.store(snapshot, keep)
             if unpruned:
@@ -283,7 +283,7 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
             report(snapshot, params["config_dir"])
         except OSError as error:
             module.warn(f"The metrics of the snapshot cannot be written: {error}.")
-    copied = hand_over([snapshot.path, f"{snapshot.path}.json"], params["fetch"]) if params["fetch"] else []
+    copied = copy_for_fetch([snapshot.path, f"{snapshot.path}.json"], params["fetch"]) if params["fetch"] else []
     result = {"changed": True, "snapshot": dataclasses.asdict(snapshot), "removed": removed, "copied": copied}
     if problem:
         return {**result, "failed": True, "msg": f"The snapshot was not stored in the repository. {problem}"}

@@ -77,9 +77,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.snapshot.files import is_whole, snapshots
+from ..module_utils._backup.snapshot.files import is_intact, snapshots
 from ..module_utils._backup.wal_archive.pieces import restorable
-from ..module_utils._backup.wal_archive.stored import kept_clusters
+from ..module_utils._backup.wal_archive.stored import list_cluster_backups
 from ..module_utils._core.errors import DataError, InvalidInput
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
@@ -113,7 +113,7 @@ def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
     """
     return [
         {"since": since, "until": until, "cluster_id": kept.ids[0]}
-        for kept in (kept_clusters(path, cluster) if cluster and os.path.isdir(path) else ())
+        for kept in (list_cluster_backups(path, cluster) if cluster and os.path.isdir(path) else ())
         for since, until in restorable(*kept)
     ]
 
@@ -128,7 +128,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     result = {"snapshots": listed_snapshots, "moments": restorable_ranges(path, cluster)}
     if not module.params["verify"]:
         return result
-    damaged = [snapshot["path"] for snapshot in listed_snapshots if not is_whole(snapshot["path"])]
+    damaged = [snapshot["path"] for snapshot in listed_snapshots if not is_intact(snapshot["path"])]
     if damaged:
         raise DataError(
             f"These snapshots are damaged, because their checksums do not match: {', '.join(damaged)}.",

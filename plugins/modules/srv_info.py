@@ -310,13 +310,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.address import ip_of
+from ..module_utils._core.address import parse_ip
 from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._core.model import fill
 from ..module_utils._discovery.dns.records import Expected, ObservedDomain
 from ..module_utils._discovery.dns.resolver import Resolver, nameservers, observe, system_addresses, use_dnspython
 from ..module_utils._discovery.dns.srv import AdvertisedHost, ResolvedRecord, Verdict, split_url
-from ..module_utils._machine.waiting import look_until
+from ..module_utils._machine.waiting import poll_until
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, check_waits, run_module
 
 POLL_INTERVAL_SECONDS = 0.5
@@ -347,7 +347,7 @@ def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> 
     if not url:
         return None
     host = split_url(url)[1]
-    ip = ip_of(host)
+    ip = parse_ip(host)
     if ip is not None:
         return AdvertisedHost(url, (str(ip),))
     resolved = next((resolved_host.used for resolved_host in observed.hosts if resolved_host.name.lower() == host), ())
@@ -384,7 +384,7 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
 
     :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
     """
-    result = look_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
+    result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
     if not result["ok"]:
         raise QuorumError(
             f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
@@ -400,7 +400,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(params, "wait_timeout")
     check_timeout(params["timeout"])
     for address in params["resolvers"] or ():
-        if ip_of(address.partition("%")[0]) is None:
+        if parse_ip(address.partition("%")[0]) is None:
             raise InvalidInput(f"The resolver {address} is not an IP address.", remedy="Use its IP address.")
     use_dnspython()
     expected = expected_members(params)

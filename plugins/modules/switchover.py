@@ -81,13 +81,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.cluster import cluster_client_of, require_endpoints
+from ..module_utils._client.cluster import create_cluster_client, require_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._cluster.switchover import Switchover
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     check_waits,
-    connection_of,
+    connection_from_params,
     connection_spec,
     parse_id,
     run_module,
@@ -100,7 +100,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])
     coming, leaving = ([parse_id(one, "member") for one in params[side]] for side in ("coming", "leaving"))
-    with contextlib.closing(cluster_client_of(params, connection_of(params))) as cluster_client:
+    with contextlib.closing(create_cluster_client(params, connection_from_params(params))) as cluster_client:
         switchover = Switchover(
             cluster_client,
             coming,

@@ -156,17 +156,17 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.snapshot.database import database_in
+from ..module_utils._backup.snapshot.database import open_database
 from ..module_utils._client.client import Client
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._client.key_range import KeyRange
 from ..module_utils._client.keys import connected
-from ..module_utils._cluster.keys.restore import at_one_revision, walk
-from ..module_utils._cluster.keys.usage import Summary, Usage, of_cluster, of_revisions, text_of
+from ..module_utils._cluster.keys.restore import reader_at_one_revision, walk
+from ..module_utils._cluster.keys.usage import Summary, Usage, format_usage, usage_from_api, usage_from_revisions
 from ..module_utils._core.errors import Unavailable
 from ..module_utils._core.text import key_text
-from ..module_utils._data_directory.revisions import by_key, revisions
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, connection_spec, run_module
+from ..module_utils._data_directory.revisions import revisions, sort_by_key
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 _SNAPSHOT_ONLY_FIELDS = ("revisions", "history")
 
@@ -182,8 +182,8 @@ def usage_of_snapshot(path: str) -> Result:
 
     :raises QuorumError: the snapshot is damaged or cannot be read.
     """
-    with database_in(path) as database:
-        summary = Summary(of_revisions(by_key(revisions(database))))
+    with open_database(path) as database:
+        summary = Summary(usage_from_revisions(sort_by_key(revisions(database))))
         leases = sum(1 for _lease in database.entries(b"lease"))
         size, free = database.size, database.free()
     return _build_result(summary, leases, size, free, without=())
@@ -196,8 +196,8 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
     """
     client = _choose_client(clients)
     status = client.status()
-    read = at_one_revision([client], serializable=True)
-    summary = Summary(of_cluster(walk(read, KeyRange.of_prefix(b""))))
+    read = reader_at_one_revision([client], serializable=True)
+    summary = Summary(usage_from_api(walk(read, KeyRange.of_prefix(b""))))
     free = status.db_size - status.db_size_in_use
     return _build_result(summary, client.leases(), status.db_size, free, without=_SNAPSHOT_ONLY_FIELDS)
 
@@ -231,7 +231,7 @@ def _build_result(summary: Summary, leases: int, size: int, free: int, *, withou
         "leases": leases,
         "database": {"size": size, "free": free},
     }
-    return {**result, "msg": text_of(result)}
+    return {**result, "msg": format_usage(result)}
 
 
 def act(module: AnsibleModule) -> Result:
@@ -239,7 +239,7 @@ def act(module: AnsibleModule) -> Result:
     params = module.params
     if params["snapshot"]:
         return usage_of_snapshot(params["snapshot"])
-    with connected(params["endpoints"], connection_of(params), params["transport"]) as clients:
+    with connected(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
         return usage_of_cluster(clients)
 
 

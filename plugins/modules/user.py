@@ -125,10 +125,10 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
-from ..module_utils._cluster.users.accounts import Accounts, accounts_of
+from ..module_utils._cluster.users.accounts import Accounts, open_accounts
 from ..module_utils._cluster.users.changes import User
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._module_support.argspec import ArgumentSpec, connection_of, login_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, login_spec, run_module
 
 
 def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
@@ -139,7 +139,7 @@ def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
     """
     user, password = params["login_user"], params["login_password"]
     new_password = params["password"] if user == params["name"] else None
-    return connection_of({**params, "user": user, "password": password, "new_password": new_password})
+    return connection_from_params({**params, "user": user, "password": password, "new_password": new_password})
 
 
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -176,7 +176,7 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Connect to etcd, converge the user, and return the module's result."""
-    with accounts_of(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
+    with open_accounts(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 
 

@@ -24,8 +24,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, place, prepare
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, move_into_place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -48,7 +48,7 @@ def measure(directory: Path, size: int) -> None:
         client = cluster.client("n1")
         for number in range(size):
             client.put(b"%d" % number, os.urandom(MIB // 2).hex().encode(), timeout=60)
-        programs = Programs(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": cluster.servers["n1"].client_url})
+        programs = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": cluster.servers["n1"].client_url})
         plain = str(directory / "plain.db")
         saved, _none = timed(lambda: programs.save(plain))
         proven, found = timed(lambda: take(programs, str(directory / "backups"), "etcd"))
@@ -71,7 +71,7 @@ def measure(directory: Path, size: int) -> None:
                 list(pool.map(lambda name: cluster.servers[name].stop(), followers))
                 cluster.servers[leader].stop()
                 for server in cluster.servers.values():
-                    place(str(server.data), "", time.time())
+                    move_into_place(str(server.data), "", time.time())
                     server.start()
                 cluster.wait_healthy()
 

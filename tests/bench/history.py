@@ -26,11 +26,15 @@ _CACHE = str(Path(__file__).resolve().parents[2] / ".cache")
 sys.path.insert(0, _CACHE)
 init_plugin_loader([_CACHE])  # the collection reads its own data files
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, crc32c, encoded
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import processor_time
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    ENTRY,
+    crc32c,
+    encode_message,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import cpu_seconds
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_history import history
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
@@ -46,15 +50,17 @@ AT_ONCE = 10_000
 def extend(log: str, revisions: int) -> None:
     """Add a put for each revision to the log of a member that is stopped, as etcd writes them."""
     path = wal.segments(log)[-1]
-    (end, checksum, _state), (term, last) = wal._end_of(path), wal.last_entry(log)
+    (end, checksum, _state), (term, last) = wal._find_valid_end(path), wal.last_entry(log)
     os.truncate(path, end)
     with open(path, "ab") as stream:
         for first in range(0, revisions, AT_ONCE):
             frames = []
             for count in range(first, min(first + AT_ONCE, revisions)):
-                header = encoded({1: 0xBEEF << 48 | count, 2: USERS[count % len(USERS)]})
-                put = encoded({1: b"/app/%05d" % (count % KEYS), 2: b"value-%010d" % count})
-                entry = encoded({1: 0, 2: term, 3: last + 1 + count, 4: encoded({PUT: put, HEADER: header})})
+                header = encode_message({1: 0xBEEF << 48 | count, 2: USERS[count % len(USERS)]})
+                put = encode_message({1: b"/app/%05d" % (count % KEYS), 2: b"value-%010d" % count})
+                entry = encode_message(
+                    {1: 0, 2: term, 3: last + 1 + count, 4: encode_message({PUT: put, HEADER: header})}
+                )
                 checksum = crc32c(entry, checksum)
                 frames.append(frame(ENTRY, entry, checksum))
             stream.write(b"".join(frames))
@@ -73,7 +79,7 @@ def measure(directory: Path, revisions: int) -> None:
         extend(str(server.data / "member" / "wal"), revisions)
         server.start()
         cluster.wait_healthy()
-        started = processor_time(server.process.pid if server.process else 0)
+        started = cpu_seconds(server.process.pid if server.process else 0)
         print(f"{revisions:,} revisions: etcd starts with their log in {started:.1f} s", flush=True)
         archived = time.time()
         archiver.wait(archived)
@@ -82,7 +88,7 @@ def measure(directory: Path, revisions: int) -> None:
         server.stop()
         server.start(ETCD_SNAPSHOT_COUNT="10000")  # as members do
         cluster.wait_healthy()
-        own = Programs(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
+        own = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
         taken = take(own, str(archiver.backups), "etcd")
         cluster.client().put(b"/app/last", b"")
         archiver.wait()

@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedEndpoint, ObservedHost
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import (
     BOOTSTRAP,
     ENVIRONMENT,
@@ -49,8 +49,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import reachable
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
-from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import Keepers
-from ansible_collections.quorum.etcd.plugins.modules.server import request_of, server_spec
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import SupervisorControl
+from ansible_collections.quorum.etcd.plugins.modules.server import build_request, server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
@@ -442,10 +442,10 @@ class Site:
             move_aside=lambda path: _datadir.move_aside(path, now=time.time()),
             clock=time,
             reachable=reachable,
-            programs=Programs(None, run_command),
+            programs=ReleaseBinaries(None, run_command),
             lock=lock,
             listeners=_process.listeners,
-            keepers=Keepers(service, run_command),
+            keepers=SupervisorControl(service, run_command),
         )
         plan = HostPlan(
             desired,
@@ -454,7 +454,7 @@ class Site:
             server={"data_dir": desired.data_dir, "gate_timeout": task.gate_timeout, "start_timeout": 30.0},
         )
         call = next(take_turn(plan, step, Timing(task.simultaneous, phase)))
-        return ServerUpdate(world, request_of({**DEFAULTS, **call.options}), phase=phase)
+        return ServerUpdate(world, build_request({**DEFAULTS, **call.options}), phase=phase)
 
     # --- what must hold ---
 

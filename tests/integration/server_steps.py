@@ -22,8 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.wait import Wait
 
 STEPS: tuple[tuple[t.Any, tuple[str, ...]], ...] = (
-    (_files, ("write_whole",)),
-    (_owner, ("write_whole", "make_directory")),
+    (_files, ("write_atomically",)),
+    (_owner, ("write_atomically", "make_directory")),
     (os, ("symlink", "replace", "rename", "unlink")),
     (ProcfileService, ("write_unit", "start", "restart", "stop")),
     (_client.Client, ("move_leader",)),

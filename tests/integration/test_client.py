@@ -271,7 +271,7 @@ def test_many_keys_are_read_at_one_revision(server: Server, to: Connect, monkeyp
             compacted = revision
         return page
 
-    monkeypatch.setattr(_client, "_PAGE", 3)
+    monkeypatch.setattr(_client, "_FIRST_PAGE_KEYS", 3)
     monkeypatch.setattr(Client, "get_range", while_others_write)
     page = client.get_prefix(b"k")
     assert [entry.key for entry in page.entries] == [b"k%d" % number for number in range(7)]

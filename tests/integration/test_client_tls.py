@@ -92,10 +92,10 @@ def test_an_intermediate_authority_is_trusted_without_its_root(
 ) -> None:
     """As etcd does it, with any Python."""
     now = dt.datetime.now(dt.timezone.utc)
-    root, issuing = (certificates.make_authority(name, now) for name in ("root", "issuing"))
+    root, issuing = (certificates.generate_ca(name, now) for name in ("root", "issuing"))
     own = certificates.to_pem(certificates.cross_sign(root, issuing, now))
     (tmp_path / "ca.crt").write_text(own)
-    authority = certificates.read_authority(own, certificates.write_authority(issuing)[1], now, path="ca.crt")
+    authority = certificates.load_ca(own, certificates.serialize_ca(issuing)[1], now, path="ca.crt")
     key, public_key = certificates.make_key()
     (tmp_path / "server.key").write_text(key)
     (tmp_path / "server.crt").write_text(certificates.sign(authority, public_key, ["127.0.0.1"], now))

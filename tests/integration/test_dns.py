@@ -21,7 +21,7 @@ import dns.query
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq as _dnsmasq
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import queries_wait
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import hold_queries
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import Expected
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, Resolver, observe
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import Verdict
@@ -243,7 +243,7 @@ def test_queries_wait_while_a_server_restarts(dnsmasq: t.Callable[..., Dnsmasq],
             answers.append(resolver.ask(f"n1.{DOMAIN}.", "A", 5).rows)
         answers.append(resolver.ask(f"n3.{DOMAIN}.", "A", 5).rows)
 
-    with concurrent.futures.ThreadPoolExecutor(4) as pool, queries_wait(["127.0.0.1", "::1"], server.port):
+    with concurrent.futures.ThreadPoolExecutor(4) as pool, hold_queries(["127.0.0.1", "::1"], server.port):
         clients = [pool.submit(ask) for _number in range(4)]
         eventually(lambda: answers, why="no answer of the running server")
         server.close()
@@ -257,7 +257,7 @@ def test_queries_wait_while_a_server_restarts(dnsmasq: t.Callable[..., Dnsmasq],
 
 def test_waiting_ends_without_a_server(monkeypatch: pytest.MonkeyPatch) -> None:
     """Clients of a server that does not start go on sending queries."""
-    monkeypatch.setattr(_dnsmasq, "_QUERY_LIMIT", 0.5)
+    monkeypatch.setattr(_dnsmasq, "_QUERY_TIMEOUT_SECONDS", 0.5)
     port, stopped = free_port(), threading.Event()
 
     def send() -> None:
@@ -266,7 +266,7 @@ def test_waiting_ends_without_a_server(monkeypatch: pytest.MonkeyPatch) -> None:
                 client.sendto(b"query", ("127.0.0.1", port))
 
     thread = threading.Thread(target=send)
-    with queries_wait(["127.0.0.1"], port):
+    with hold_queries(["127.0.0.1"], port):
         thread.start()
         time.sleep(0.1)
     assert thread.is_alive()

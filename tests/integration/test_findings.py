@@ -133,7 +133,7 @@ def findings(cluster: Cluster) -> tuple[Finding, ...]:
         return _findings.Server(process.name, host, performance)
 
     with ThreadPoolExecutor(len(cluster.servers)) as pool:
-        return _findings.findings_of("main", tuple(pool.map(server, cluster.servers.values())))
+        return _findings.diagnose_cluster("main", tuple(pool.map(server, cluster.servers.values())))
 
 
 def codes(cluster: Cluster, *, without: str = "processors-busy") -> list[tuple[str, str]]:
@@ -207,7 +207,7 @@ def test_a_leader_that_changes(cluster: Cluster) -> None:
 
 
 def test_a_history_that_is_kept(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_findings, "HISTORY", 50)
+    monkeypatch.setattr(_findings, "MAX_HISTORY_REVISIONS", 50)
     revision = 0
     for _number in range(60):
         revision = cluster.client().put(b"a", b"b")

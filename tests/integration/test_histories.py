@@ -29,8 +29,8 @@ ALL = 99  # more effects than there are
 @pytest.fixture(autouse=True)
 def quick_lock(monkeypatch: pytest.MonkeyPatch) -> None:
     """What a killed run holds is free sooner."""
-    monkeypatch.setattr(_lock, "TTL", 4)
-    monkeypatch.setattr(_lock, "RENEW", 1.0)
+    monkeypatch.setattr(_lock, "TTL_SECONDS", 4)
+    monkeypatch.setattr(_lock, "RENEW_INTERVAL_SECONDS", 1.0)
 
 
 @pytest.fixture

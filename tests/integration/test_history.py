@@ -20,21 +20,21 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import read
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, parts_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, choose_parts
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.read import Effect, Reader, Wanted
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import request_of
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, place, prepare
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import decode_request
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import NewMember, move_into_place, prepare
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import locked
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import text_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver, archivers
 
@@ -47,10 +47,10 @@ __all__ = ("archivers",)
 
 def history(archiver: Archiver, version: str, logs: int = 1, **wanted: t.Any) -> tuple[list[Effect], list[Span]]:
     """The changes, and the gaps. Several ``logs`` have the same entries."""
-    kept = kept_of(str(archiver.backups), "etcd", ())
+    kept = find_cluster_backups(str(archiver.backups), "etcd", ())
     selection = Wanted(**{"since": 0.0, "until": time.time(), "limit": 100_000, **wanted})
-    reader = Reader(lambda _version: Programs(str(release(version))), str(archiver.backups), selection)
-    parts, gaps = parts_of(kept.chains, kept.snapshots, selection.since, archiver.until())
+    reader = Reader(lambda _version: Binaries(str(release(version))), str(archiver.backups), selection)
+    parts, gaps = choose_parts(kept.chains, kept.snapshots, selection.since, archiver.until())
     with locked(str(archiver.backups)):  # or a snapshot removes what is left there
         for part in logs * parts:
             reader.read(part)
@@ -202,7 +202,7 @@ def test_a_long_log_is_read_in_portions(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Clients that write the same in turns are told apart where one ends. What is earlier is not looked at."""
-    monkeypatch.setattr(replay, "PORTION", 1)  # so each piece is one
+    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # so each piece is one
     cluster = clusters("3.7.3").bootstrap(1)
     turn_on_authentication(cluster.client())
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
@@ -222,8 +222,8 @@ def test_a_long_log_is_read_in_portions(
     write(10)
     changes, _gaps = history(archiver, "3.7.3")
     assert [change.users for change in changes] == 60 * [("ann",), ("bob",)]
-    seen = mock.Mock(side_effect=request_of)
-    monkeypatch.setattr(read, "request_of", seen)
+    seen = mock.Mock(side_effect=decode_request)
+    monkeypatch.setattr(read, "decode_request", seen)
     assert history(archiver, "3.7.3", logs=2, since=since)[0] == changes[-20:]
     assert seen.call_count < 100
 
@@ -317,13 +317,13 @@ def test_a_log_that_begins_late_and_one_after_a_restore(
     archiver.wait()
     cluster.client().put(b"/app/a", b"1")
     archiver.wait()
-    own = Programs(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
+    own = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
     taken = take(own, str(tmp_path / "backups"), "etcd")
     archiver.stop()
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9, taken.ids)
     prepare(own, taken.path, member, str(server.data), "", Owner.current(), rehearse=False)
-    place(str(server.data), "", time.time())
+    move_into_place(str(server.data), "", time.time())
     server.start()
     cluster.wait_healthy()
     archiver.start()
@@ -365,8 +365,10 @@ def test_the_module(clusters: t.Callable[..., Cluster], archivers: t.Callable[..
 
     def ask(**changed: t.Any) -> tuple[dict[str, t.Any], list[str]]:
         """The result, and what the table says in its third column."""
-        result = history_info.history({**options, **changed}, unused)
-        lines = text_of(result, changed.get("keys", ()), "restore", values=changed.get("values", False)).splitlines()
+        result = history_info.read_history({**options, **changed}, unused)
+        lines = format_history(
+            result, changed.get("keys", ()), "restore", values=changed.get("values", False)
+        ).splitlines()
         return result, [re.split(r"  +", line.strip())[2] for line in lines if re.match(r"  \d", line)]
 
     result, everything = ask()

@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.integration.test_modules_client import run
 
@@ -50,7 +50,7 @@ def test_a_database_has_every_revision(clusters: Clusters, tmp_path: Path, versi
     lease = client.lease_grant(600)
     client.write_if([Write(b"/k/0", b"leased", 0, lease)])
     with contextlib.closing(Database(snapshot_of(cluster, tmp_path / "snapshot", version))) as database:
-        stored = list(by_key(revisions(database)))
+        stored = list(sort_by_key(revisions(database)))
         latest = {revision.key: database.read(revision.position, revision.size) for revision in stored}
         assert latest == content(client)
         kept = [revision for revision in stored if revision.key == b"/k/0"]

@@ -21,11 +21,14 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.action.backup_schedule import schedule_of
+from ansible_collections.quorum.etcd.plugins.action.backup_schedule import build_schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import etcdctl_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
+    snapshot_from_archive,
+    snapshot_from_repository,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     PARTIAL,
     SnapshotError,
@@ -36,7 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive im
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     chains,
-    reached_at,
+    last_index_at,
     restorable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
@@ -45,9 +48,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import RunCommand
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import render_quoted
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, newest, revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import (
+    latest_revisions,
+    revisions,
+    sort_by_key,
+)
 from ansible_collections.quorum.etcd.plugins.modules import backup_schedule
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
     Server,
@@ -143,7 +150,7 @@ class Archiver:
 
     def reached(self, moment: float) -> int:
         """How much of the log the member had then. A restore takes the one that had most."""
-        return max(reached_at(chain.pieces, moment) for chain in chains(str(self.backups), "etcd"))
+        return max(last_index_at(chain.pieces, moment) for chain in chains(str(self.backups), "etcd"))
 
     def wait(self, moment: float | None = None) -> None:
         """Wait until a moment is archived, now by default."""
@@ -192,7 +199,11 @@ class Moments:
 def content(snapshot: str) -> dict[bytes, bytes]:
     """The keys and values in a snapshot, without those that name its repository."""
     with contextlib.closing(Database(snapshot)) as database:
-        keys = [key for key in newest(by_key(revisions(database))) if not key.key.startswith(b"/quorum.etcd/")]
+        keys = [
+            key
+            for key in latest_revisions(sort_by_key(revisions(database)))
+            if not key.key.startswith(b"/quorum.etcd/")
+        ]
         return {revision.key: database.read(revision.position, revision.size) for revision in keys}
 
 
@@ -214,7 +225,7 @@ def restored(
 ) -> dict[bytes, bytes]:
     """The keys and values at a moment."""
     file = str(directory / f"{moment}.db")
-    snapshot = snapshot_of_moment(Programs(str(release(version))), str(archiver.backups), cluster, file, moment)
+    snapshot = snapshot_from_archive(Binaries(str(release(version))), str(archiver.backups), cluster, file, moment)
     verify(file)
     assert [path.name for path in directory.iterdir() if path.name.startswith(PARTIAL)] == []
     assert snapshot.revision
@@ -266,7 +277,7 @@ def test_moments_before_between_and_after_two_upgrades(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """etcd 3.7 ends at entries that 3.5 has written. The last snapshot is from before both upgrades."""
-    monkeypatch.setattr(replay, "PORTION", 1)  # so each piece is one
+    monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # so each piece is one
     cluster = clusters("3.5.35").bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
@@ -302,7 +313,7 @@ def test_a_server_that_the_role_has_not_set_up(clusters: t.Callable[..., Cluster
         directory.mkdir(parents=True)
     answer = t.cast("RunCommand", lambda _args, **_more: (0, "active", ""))
     schedule = Schedule(**own, run=answer, root=str(tmp_path), tool=host_tool(tmp_path / "releases"))
-    schedule.write(files_of({**schedule_of(options), **own}), check_mode=False)
+    schedule.write(files_of({**build_schedule(options), **own}), check_mode=False)
     archive, take = (
         [str(config_dir / "python"), f"{config_dir}/backup.pyz", task, f"{config_dir}/backup.json"]
         for task in ("log", "snapshot")
@@ -405,5 +416,5 @@ def test_the_repository_is_enough(
         directory.mkdir()
         repository = OwnBackups(Identity(), "etcd", restic, debian_program("restic"))
         file = str(directory / "restore.db")
-        stored_moment(Programs(str(release(version))), repository, "etcd", file, moment)
+        snapshot_from_repository(Binaries(str(release(version))), repository, "etcd", file, moment)
         assert content(file) == values

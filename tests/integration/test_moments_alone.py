@@ -16,18 +16,21 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
+    snapshot_from_archive,
+    snapshot_from_repository,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     NewMember,
-    keep_beginning,
-    place,
-    place_beginning,
+    move_into_place,
     prepare,
+    publish_base_snapshot,
     snapshot_of_data,
+    stage_base_snapshot,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import snapshots
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import chains, read_content
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
@@ -77,7 +80,7 @@ def test_moments_around_a_downgrade(
     eventually(lambda: snapshots(str(archiver.backups)), why="the first snapshot")
     moments.write(20)
     moments.note()
-    programs = Programs(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
+    programs = Binaries(str(release("3.7.3")), {"ETCDCTL_ENDPOINTS": server.client_url})
     programs.ask("downgrade", "enable", "3.6")
     eventually(lambda: "3.6.0" in str(programs.ask("endpoint", "status")[0]["Status"]["storageVersion"]))
     server.stop()
@@ -106,27 +109,27 @@ def test_data_with_which_only_some_settings_let_etcd_start(clusters: t.Callable[
         cluster.client().member_add([f"http://127.0.0.1:{port}"], learner=True)
     server.kill()
     file = str(tmp_path / "snapshot.db")
-    snapshot_of_data(Programs(str(release("3.6.16"))), str(server.data), "", file)
-    assert hash_of(Programs(str(release("3.6.16"))), file, str(tmp_path)).revision == revision
+    snapshot_of_data(Binaries(str(release("3.6.16"))), str(server.data), "", file)
+    assert hash_snapshot(Binaries(str(release("3.6.16"))), file, str(tmp_path)).revision == revision
 
 
 def restore(cluster: Cluster, archiver: Archiver, directory: Path) -> float:
     """Go back to the latest moment with the only member. Returns when it got its new data."""
     server = cluster.servers["n1"]
     (directory / "image").symlink_to(release(server.version))  # as in a container, its name is not the version
-    programs, file = Programs(str(directory / "image")), str(directory / "restore.db")
-    snapshot_of_moment(programs, str(archiver.backups), "etcd", file)
+    programs, file = Binaries(str(directory / "image")), str(directory / "restore.db")
+    snapshot_from_archive(programs, str(archiver.backups), "etcd", file)
     former = (chains(str(archiver.backups), "etcd")[0].cluster_id,)
     member = NewMember("n1", (server.peer_url,), f"n1={server.peer_url}", "restored", 10**9, former)
     config_dir, data = str(archiver.config_dir), str(server.data)
     prepare(programs, file, member, data, "", Owner.current(), rehearse=False)
     before = snapshots(str(archiver.backups))
-    keep_beginning(programs, config_dir, data, "", member)
+    stage_base_snapshot(programs, config_dir, data, "", member)
     assert snapshots(str(archiver.backups)) == before, "the restore may still fail"
     server.stop()
     placed = time.time()
-    place(data, "", placed)
-    place_beginning(config_dir, data)
+    move_into_place(data, "", placed)
+    publish_base_snapshot(config_dir, data)
     assert snapshots(str(archiver.backups))[0].version == server.version
     server.start()
     cluster.wait_healthy()
@@ -161,7 +164,7 @@ def test_the_repository_is_enough_after_a_restore(
     repository = OwnBackups(Identity(), "etcd", restic, debian_program("restic"))
     (tmp_path / "fetched").mkdir()
     file = str(tmp_path / "fetched" / "restored.db")
-    stored_moment(Programs(str(release("3.6.16"))), repository, "etcd", file)
+    snapshot_from_repository(Binaries(str(release("3.6.16"))), repository, "etcd", file)
     found = content(file)
     found.pop(b"", None)  # etcdutl has added it
     assert found == moments.values

@@ -229,7 +229,7 @@ def test_start_and_stop_are_idempotent_and_leave_nothing(home: t.Callable[..., H
     second = cluster.server("m1")
     assert second != first
     runner = int((cluster.directory / "run" / "m1.pid").read_text())
-    left = [runner, *_process.below(runner)]
+    left = [runner, *_process.descendants(runner)]
     assert second in left
     service.stop()
     assert service.observed().state == "inactive"

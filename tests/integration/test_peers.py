@@ -14,7 +14,7 @@ import pytest
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import probe, untrusted
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import check_peer_tls, probe
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 
@@ -43,7 +43,7 @@ def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, 
     def reasons(authority: object, pair: tuple[str, str]) -> dict[str, str]:
         files = dict(zip(("TRUSTED_CA", "CERT", "KEY"), (str(authority), *pair)))
         environment = {f"ETCD_PEER_{name}_FILE": path for name, path in files.items()}
-        return untrusted([Member("1", "n1", (url,))], environment, lambda path: path)
+        return check_peer_tls([Member("1", "n1", (url,))], environment, lambda path: path)
 
     ours, theirs = previous.issue("ours"), new.issue("theirs")
     eventually(lambda: reasons(new.path, ours))  # it answers
@@ -59,7 +59,7 @@ def test_peers_that_would_reject_each_other_after_a_restart(clusters: Clusters, 
     assert "rejects the client certificate" in reasons(previous.path, server_only)["n1"]
     client = {"ETCD_PEER_CLIENT_CERT_FILE": ours[0], "ETCD_PEER_CLIENT_KEY_FILE": ours[1]}
     files = {**files, "ETCD_PEER_CERT_FILE": server_only[0], "ETCD_PEER_KEY_FILE": server_only[1], **client}
-    assert untrusted([Member("1", "n1", (url,))], files, str) == {}
+    assert check_peer_tls([Member("1", "n1", (url,))], files, str) == {}
 
     # Its own certificate counts at once, its authority does not.
     shutil.copy(both, trust)

@@ -10,7 +10,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import reconnect
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, free_port, release
@@ -51,7 +51,7 @@ def test_all_members_have_new_peer_ports(clusters: t.Callable[..., Cluster], ver
 
     present = {ids[server.name]: (server.peer_url,) for server in cluster.servers.values()}
     clients = [cluster.client(server.name) for server in others]
-    programs = Programs(str(release(version)))
+    programs = Binaries(str(release(version)))
     actions = reconnect(programs, newest.environment, None, present, clients, 120.0)
 
     assert len(actions) == 3

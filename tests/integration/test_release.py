@@ -20,13 +20,16 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import arch_of, programs
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import present
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
+    binary_names,
+    upstream_arch,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import installed_release
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import release
 
 CACHE = Path(__file__).resolve().parents[2] / ".cache"
-ARCH = arch_of(os.uname().machine)
+ARCH = upstream_arch(os.uname().machine)
 VERSION = "3.6.16"
 
 
@@ -81,7 +84,7 @@ def test_from_a_server_after_one_that_is_silent(tmp_path: Path, served: str, sil
     assert made["changed"], made
     assert [(attempt["source"], attempt["ok"]) for attempt in made["attempts"]] == [(silent, False), (served, True)]
     assert made["attempts"][0]["reason"] == "SHA256SUMS timed out after 3 s"
-    assert set(made["binaries"]) == set(programs(Version.parse(version)))
+    assert set(made["binaries"]) == set(binary_names(Version.parse(version)))
     output = subprocess.run([made["binaries"]["etcd"], "--version"], check=True, capture_output=True, text=True).stdout
     assert output.startswith(f"etcd Version: {version}\n")
     assert not install(**params)["changed"]
@@ -127,9 +130,9 @@ def kill_while_there_is(pattern: str, directory: Path, params: dict[str, t.Any])
 def test_killed(tmp_path: Path, served: str, observed: str) -> None:
     params = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [served]}
     kill_while_there_is(observed, tmp_path, params)
-    assert not (tmp_path / "opt").exists() or present(str(tmp_path / "opt"))
+    assert not (tmp_path / "opt").exists() or installed_release(str(tmp_path / "opt"))
     assert install(**params)["version"] == VERSION
-    assert present(str(tmp_path / "opt"))
+    assert installed_release(str(tmp_path / "opt"))
     assert sorted(path.name for path in tmp_path.iterdir()) == [".opt.lock", "opt"]
 
 
@@ -146,7 +149,7 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
     finally:
         running.kill()
         running.wait()
-    found = present(str(dest))
+    found = installed_release(str(dest))
     assert found is not None
     assert found.version == VERSION
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     Snapshot,
     SnapshotError,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, numbers_in
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
@@ -112,7 +112,7 @@ def test_a_trusted_machine_removes_what_members_may_not(
         repository.store_log(str(tmp_path / "0"), "m1", ["c1"], numbers=[number])
     repository.store_log(str(tmp_path / "0"), "m1", ["c1"], timeline="timeline=2")
     run_manual(where, "$ restic forget --group-by")
-    assert sorted(map(numbers_in, repository.list_logs("m1"))) == [(), (1,)]
+    assert sorted(map(stored_numbers, repository.list_logs("m1"))) == [(), (1,)]
     assert sorted(entry["tags"][0] for entry in json.loads(repository._call("snapshots", "--json"))) == [
         "quorum.etcd",
         "quorum.etcd",

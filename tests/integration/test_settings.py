@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settin
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import environment, gates, names, setting
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, own_settings
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, role_settings
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 
 VERSIONS = ("3.4.23", "3.5.35", "3.6.16", "3.7.3")
@@ -152,7 +152,7 @@ def test_it_starts_with_what_the_role_writes(version: str, clusters: t.Callable[
         client_port=free_port(),
         peer_port=free_port(),
     )
-    assert validate({}, Version.parse(version), own_settings(spec)) == ()
+    assert validate({}, Version.parse(version), role_settings(spec)) == ()
     desired = desired_member(spec)
     server.client_url, server.peer_url = desired.client_urls[0], desired.peer_urls[0]
     server.environment = dict(desired.environment)
@@ -170,7 +170,10 @@ def test_it_starts_with_every_default_of_its_own_written_out(version: str, clust
         assert known is not None
         default = known.default_in(exact)
         ours = (
-            name in setting_checks.OWNED or name.startswith("discovery") or "localhost" in default or name == "data-dir"
+            name in setting_checks.RESERVED_SETTINGS
+            or name.startswith("discovery")
+            or "localhost" in default
+            or name == "data-dir"
         )
         twice = known.replaced_by.partition("=")[0] in names(exact) and exact >= (3, 6, 0)
         if default and not ours and not twice:

@@ -19,20 +19,20 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     NewMember,
-    place,
+    move_into_place,
     prepare,
     snapshot_of_data,
     verify_cluster,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_of
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_of, take
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot, take
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import applied
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
@@ -50,8 +50,8 @@ VERSIONS = ["3.4.23", "3.5.35", "3.6.16", "3.7.3"]
 SOAK = "SOAK" in os.environ
 
 
-def programs(cluster: Cluster, version: str, name: str = "n1") -> Programs:
-    return Programs(str(release(version)), {"ETCDCTL_ENDPOINTS": cluster.servers[name].client_url})
+def programs(cluster: Cluster, version: str, name: str = "n1") -> Binaries:
+    return Binaries(str(release(version)), {"ETCDCTL_ENDPOINTS": cluster.servers[name].client_url})
 
 
 @pytest.mark.parametrize("version", VERSIONS)
@@ -71,14 +71,14 @@ def test_a_snapshot_is_proven_and_damage_is_found(
     for damaged in (data[:-4096], data + b"x", data[:9000] + bytes([data[9000] ^ 1]) + data[9001:]):
         (tmp_path / "damaged").write_bytes(damaged)
         with pytest.raises(SnapshotError, match="is damaged"):
-            hash_of(programs(cluster, version), str(tmp_path / "damaged"), str(tmp_path))
+            hash_snapshot(programs(cluster, version), str(tmp_path / "damaged"), str(tmp_path))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str
 ) -> None:
-    monkeypatch.setattr(verification, "LARGE", 0)
+    monkeypatch.setattr(verification, "LARGE_DATABASE_BYTES", 0)
     monkeypatch.setattr(verification.Cluster, "hashes", None)  # nobody asks a member
     cluster = clusters(version).bootstrap(3)
     client = cluster.client()
@@ -113,7 +113,7 @@ def test_the_alarm_of_a_full_cluster_does_not_survive_a_restore(
     server.stop()
     member = NewMember("n1", (server.peer_url,), cluster.initial_cluster(), "restored", 10**9)
     prepare(programs(cluster, "3.6.16"), found.path, member, str(server.data), "", Owner.current(), rehearse=False)
-    place(str(server.data), "", time.time())
+    move_into_place(str(server.data), "", time.time())
     server.start(ETCD_QUOTA_BACKEND_BYTES=str(64 << 20))
     cluster.wait_healthy()
     with pytest.raises(NoSpace):
@@ -139,7 +139,7 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
     where = {"RESTIC_REPOSITORY": str(tmp_path / "repository"), "RESTIC_PASSWORD": "secret"}
     with pytest.raises(SnapshotError, match="restic snapshots failed"):
         OwnBackups(Identity(found.ids), "etcd", where, program).fetch(str(tmp_path / "x"))
-    own, new = (note_of(str(tmp_path), "etcd", member) for member in ("own", "new"))
+    own, new = (note_path(str(tmp_path), "etcd", member) for member in ("own", "new"))
     for _time in range(2):
         with storing(Restic("etcd", where, program), programs(cluster, "3.6.16"), own):
             Restic("etcd", where, program).store(found, 86400)
@@ -197,14 +197,14 @@ def test_one_disk_gives_every_write_that_it_has(
     longest = max(logs, key=lambda name: len(logs[name]))
     left, written = cluster.servers[longest], logs[longest]
 
-    tools, file = Programs(str(release(version))), str(tmp_path / "snapshot.db")
+    tools, file = Binaries(str(release(version))), str(tmp_path / "snapshot.db")
     snapshot_of_data(tools, str(left.data), "", file)
     initial = ",".join(f"{name}={server.peer_url}" for name, server in cluster.servers.items())
     token = f"restored-{time.time_ns()}"
     for name, server in cluster.servers.items():
         member = NewMember(name, (server.peer_url,), initial, token, 10**9)
         prepare(tools, file, member, str(server.data), "", Owner.current(), rehearse=name == "n1")
-        assert "the former data is in" in place(str(server.data), "", time.time())[0]
+        assert "the former data is in" in move_into_place(str(server.data), "", time.time())[0]
         server.start()
     cluster.wait_healthy()
     clients = [cluster.client(name) for name in cluster.servers]
@@ -226,9 +226,9 @@ def test_the_disk_of_a_learner_gives_every_write(
     eventually(lambda: cluster.client("n2").status().revision == revision, why="the learner has all writes")
     for server in cluster.servers.values():
         server.kill()
-    file, tools = str(tmp_path / "snapshot.db"), Programs(str(release(version)))
+    file, tools = str(tmp_path / "snapshot.db"), Binaries(str(release(version)))
     snapshot_of_data(tools, str(learner.data), "", file)
-    assert hash_of(tools, file, str(tmp_path)).revision == revision
+    assert hash_snapshot(tools, file, str(tmp_path)).revision == revision
 
 
 def test_no_lease_ends_while_a_log_is_applied(clusters: t.Callable[..., Cluster]) -> None:
@@ -238,7 +238,7 @@ def test_no_lease_ends_while_a_log_is_applied(clusters: t.Callable[..., Cluster]
     client.write_if([Write(b"/leader", b"n1", 0, client.lease_grant(2))])
     server, revision = cluster.servers["n1"], client.status().revision
     server.kill()
-    index = wal.complete(str(server.data / "member" / "wal"))
-    with applied(Programs(str(release("3.6.16"))), str(server.data), index, alone=True) as replayed:
+    index = wal.commit_all_entries(str(server.data / "member" / "wal"))
+    with apply_wal(Binaries(str(release("3.6.16"))), str(server.data), index, alone=True) as replayed:
         time.sleep(6)  # on a busy machine, or with many keys, it takes so long to read their hash
         assert replayed.hash().revision == revision

@@ -16,7 +16,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, connect
-from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient, on_any
+from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient, request_from_any
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import KEY, Lock
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover
@@ -117,7 +117,9 @@ class Writer:
         self._thread.join()
         if kind is None:
             clients = [self._cluster.client(name) for name in self._cluster.servers]
-            found = {entry.key for entry in on_any(clients, lambda client: client.get_prefix(b"/number/")).entries}
+            found = {
+                entry.key for entry in request_from_any(clients, lambda client: client.get_prefix(b"/number/")).entries
+            }
             assert self.acknowledged
             assert not set(self.acknowledged) - found
 
@@ -160,7 +162,7 @@ def test_a_cluster_changes_sides_while_it_serves(clusters: Clusters, version: st
 
 def test_each_step_survives_a_kill_and_a_cut_link(clusters: Clusters, monkeypatch: pytest.MonkeyPatch) -> None:
     """There and back. While the link is cut, the data center with a majority serves, and never both."""
-    monkeypatch.setattr(switchover, "SETTLED", 0.0)  # the link was cut just before
+    monkeypatch.setattr(switchover, "MIN_CONNECTED_SECONDS", 0.0)  # the link was cut just before
     link = threading.Event()
     link.set()
     with contextlib.closing(Side(link)) as fra, contextlib.closing(Side(link)) as ams:
@@ -186,7 +188,7 @@ def test_each_step_survives_a_kill_and_a_cut_link(clusters: Clusters, monkeypatc
 
 def who_serves_alone(cluster: Cluster, link: threading.Event, *sides: dict[str, str]) -> dict[str, str] | None:
     """Cut the link until the side with a majority of the voters serves by itself, and return that side."""
-    members = on_any([cluster.client(name) for name in cluster.servers], Client.members)
+    members = request_from_any([cluster.client(name) for name in cluster.servers], Client.members)
     voters = {member.id for member in members if not member.is_learner}
     able = next((side for side in sides if len(voters.intersection(side.values())) > len(voters) // 2), None)
 

@@ -16,8 +16,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import snapshot_of_moment, stored_moment
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
+    snapshot_from_archive,
+    snapshot_from_repository,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
@@ -38,7 +41,7 @@ class Machine:
     def __init__(self, cluster: Cluster, directory: Path) -> None:
         self._cluster, self._server, self._directory = cluster, cluster.servers["n1"], directory
         self.backups = directory / "backups"
-        self.programs = Programs(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": self._server.client_url})
+        self.programs = Binaries(str(release(VERSION)), {"ETCDCTL_ENDPOINTS": self._server.client_url})
         values = {
             "cluster": "etcd",
             "directory": str(self.backups),
@@ -72,7 +75,7 @@ class Machine:
         eventually(lambda: int(time.time()) > moment, why="the next second, since names of files have whole seconds")
         self._archive.read()
         self._archive.write()
-        archiver.keep(self._config, self._archive.member_id)
+        archiver.maintain_archive(self._config, self._archive.member_id)
         return moment
 
     def back_up(self) -> None:
@@ -93,7 +96,7 @@ class Machine:
     def restored(self, moment: float | None = None) -> Values:
         """Return the keys that a new machine gets from the repository."""
         file = os.path.join(tempfile.mkdtemp(dir=self._directory), "restore.db")
-        stored_moment(self.programs, OwnBackups(Identity(), "etcd", {}), "etcd", file, moment)
+        snapshot_from_repository(self.programs, OwnBackups(Identity(), "etcd", {}), "etcd", file, moment)
         return content(file)
 
 
@@ -108,7 +111,7 @@ def machine(
         Restic("etcd", {}).create()
     else:
         PlainRestic(tmp_path / "repository", monkeypatch)
-    monkeypatch.setattr(archiver, "_FORGET", 1)
+    monkeypatch.setattr(archiver, "_FORGET_INTERVAL_PERIODS", 1)
     # With an early raft snapshot, the archive does not begin with the cluster, and needs a snapshot as its base.
     machine = Machine(clusters(VERSION).bootstrap(1, ETCD_SNAPSHOT_COUNT="10"), tmp_path)
     machine.write(b"before", 15)
@@ -159,5 +162,5 @@ def test_a_clock_that_was_ahead_hides_no_writes(machine: Machine, tmp_path: Path
     machine.back_up()
     assert machine.restored() == machine.values
     machine.store_log()
-    snapshot_of_moment(machine.programs, str(machine.backups), "etcd", str(tmp_path / "latest.db"))
+    snapshot_from_archive(machine.programs, str(machine.backups), "etcd", str(tmp_path / "latest.db"))
     assert content(str(tmp_path / "latest.db")) == machine.values

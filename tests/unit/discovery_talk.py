@@ -17,7 +17,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry im
     observe,
     remove,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import Http, PublicRegistry, V2Registry
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
+    Http,
+    PublicDiscoveryService,
+    V2DiscoveryService,
+)
 
 RECORDED = Path(__file__).resolve().parent / "fixtures" / "discovery"
 REGISTRY = "http://registry.example:2379"
@@ -92,7 +96,7 @@ def register(http: Http, url: str, number: int, name: str) -> None:
 
 def talk_v2(http: Http) -> Talk:
     """Create, use, resize and remove a token on a self-hosted service, with valid and invalid requests."""
-    registry = V2Registry([REGISTRY], http)
+    registry = V2DiscoveryService([REGISTRY], http)
     observed = [observe(registry, TOKEN)]
     made = [make(registry, TOKEN, size) for size in (3, 3, 2)]
     url = registry.observe(TOKEN).url
@@ -120,7 +124,7 @@ def talk_v2(http: Http) -> Talk:
 
 def talk_public(http: Http) -> Talk:
     """Create and use a token on a public service, and request tokens that do not exist."""
-    registry = PublicRegistry([SERVICE], http)
+    registry = PublicDiscoveryService([SERVICE], http)
     made = make(registry, "", 2)
     assert made.after is not None
     observed = [made.after]

@@ -41,7 +41,7 @@ class FakeRestic(OwnBackups):
         if words[0] == "version":
             return 0, "restic 0.18.0 compiled with go1.24", ""
         if repository is None:
-            return self._MISSING, "", "Fatal: repository does not exist: no such file or directory"
+            return self._EXIT_MISSING, "", "Fatal: repository does not exist: no such file or directory"
         answer: t.Any = {"cat": {"id": repository.id}, "stats": {"total_size": 1}}.get(words[0])
         if words[0] == "snapshots":
             answer = [self._entry(number, snapshot) for number, snapshot in enumerate(repository.snapshots)]

@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Running, World
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Running, ServiceContext
 
 LISTEN = ("192.0.2.1", 2379)
 
@@ -25,7 +25,7 @@ def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
 class Host:
     """A fake of systemd, its processes, the clock and the files, as far as a stateless service needs them.
 
-    It implements every part of ``World``. A unit that contains a word in ``breaks`` crashes at once, and a unit that
+    It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once, and a unit that
     contains a word in ``deaf`` never accepts connections.
     """
 
@@ -46,8 +46,8 @@ class Host:
         self.listen = LISTEN
         self.path = os.path.join(tempfile.mkdtemp(), f"{self.name}.service")
 
-    def world(self, *, dry: bool = False) -> World:
-        return World(self, self.observe, self.accepts, self, dry=dry)
+    def world(self, *, dry: bool = False) -> ServiceContext:
+        return ServiceContext(self, self.observe, self.accepts, self, dry=dry)
 
     # the service
 

@@ -12,7 +12,7 @@ import json
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import response_error
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 
@@ -226,7 +226,7 @@ class FakeTransport:
 
     def _error(self, rpc: str, status: int, code: int, message: str) -> ClientError:
         body = json.dumps({"code": code, "message": f"etcdserver: {message}"})
-        return error_of(self.endpoint, rpc, status, body)
+        return response_error(self.endpoint, rpc, status, body)
 
     def _refuse(self, rpc: str, message: str) -> t.NoReturn:
         raise self._error(rpc, 400, 9, message)

@@ -16,7 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import Kept
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import ClusterBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import _observe_data
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Absence
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Drain
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest
 from ansible_collections.quorum.etcd.tests.unit import simulation
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
@@ -139,7 +139,11 @@ class Machines(simulation.World):
             by_cluster.setdefault(taken.cluster_id, []).append(taken)
         return tuple(
             ObservedBackup(
-                newest.path, newest.member, newest.time, newest.revision, identity=Kept((), tuple(own)).identity
+                newest.path,
+                newest.member,
+                newest.time,
+                newest.revision,
+                identity=ClusterBackups((), tuple(own)).identity,
             )
             for own in by_cluster.values()
             for newest in own[:1]
@@ -170,7 +174,7 @@ class Machines(simulation.World):
         instance = Instance("etcd", "systemd", "/etc/etcd", self.path(host), "/opt/etcd")
         mounts = mock.patch.object(relocation, "missing_mounts", return_value=())
         with mock.patch.object(datadir, "observe", look), mounts:
-            service, desired = t.cast("t.Any", None), relocation.Places.of(self.path(host))
+            service, desired = t.cast("t.Any", None), relocation.DataDirectories.of(self.path(host))
             return _observe_data(instance, service, observed.files, None, reads_log=True, desired=desired)
 
 
@@ -245,7 +249,7 @@ class Machine:
     def log(self, **_options: t.Any) -> tuple[str, ...]:
         return ()
 
-    def absence(self, desired: Desired, peers: tuple[str, ...], member_id: str = "") -> Absence:
+    def absence(self, desired: Desired, peers: tuple[str, ...], member_id: str = "") -> Drain:
         machines, host = self.machines, self.host
         this = t.cast("t.Any", self)
         unused = t.cast("t.Any", None)
@@ -268,7 +272,7 @@ class Machine:
             keepers=unused,
         )
         request = fill(UpdateRequest, vars(desired), action="start", peers=peers, member_id=member_id)
-        return Absence(context, request)
+        return Drain(context, request)
 
 
 class HostFiles:

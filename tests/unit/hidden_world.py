@@ -25,16 +25,16 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
     own_directory,
-    with_former_ids,
+    with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import identity_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import cluster_identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
@@ -105,7 +105,7 @@ class Site:
             for number in self.wanted
             if host_name(number) in observed
         )
-        identity = dataclasses.asdict(identity_of(specs, observed))
+        identity = dataclasses.asdict(cluster_identity(specs, observed))
         return NamedCluster(**identity, cluster="etcd", inventories=("inventory.yml",))
 
 
@@ -281,7 +281,7 @@ class HiddenWorld:
         cluster = site.cluster(observed)
         path = str(site.directory / ".etcd/pki/etcd")
         try:
-            own = with_former_ids(cluster, own_directory(path, cluster)[0])
+            own = with_recorded_ids(cluster, own_directory(path, cluster)[0])
             source = find_source("restic", "etcd", observed, str(site.directory / ".etcd/backups/etcd"), own)
             repository = FakeRestic(self.repositories, self.place, source.identity)
             others = repository.verified_others()
@@ -423,7 +423,7 @@ class HiddenWorld:
         restic = FakeRestic(share, self.place)
         keys = Keys(None if host.name in machines.silent else self.remembered.setdefault(cluster, {}))
         try:
-            with storing(restic, t.cast("t.Any", keys), note_of(str(directory), "etcd", "/etc/etcd")):
+            with storing(restic, t.cast("t.Any", keys), note_path(str(directory), "etcd", "/etc/etcd")):
                 writes = sum(entry.kind == "write" for entry in data.log)
                 urls = {f"etcd{number}": list(urls) for number, urls in enumerate(data.urls.values(), start=1)}
                 taken = Snapshot(

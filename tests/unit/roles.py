@@ -13,9 +13,12 @@ from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.action.observe import NEEDED, observation
+from ansible_collections.quorum.etcd.plugins.action.observe import OBSERVATION_FIELDS, server_info_options
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables, spec_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
+    TaskVariables,
+    evaluate_spec_fields,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, load_templates, trust_as_template
@@ -61,7 +64,9 @@ def member_spec(**given: t.Any) -> MemberSpec:
         "__etcd_observed": {"server": {"system": {"os_family": "Debian"}}},
     }
     known = variables("etcd", **{**host, **given})
-    fields = spec_of(TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16")
+    fields = evaluate_spec_fields(
+        TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16"
+    )
     spec, errors = read("a", "m", fields)
     assert spec is not None, errors
     return spec
@@ -75,10 +80,10 @@ def plan_of(**given: t.Any) -> dict[str, t.Any]:
 def observation_of(**given: t.Any) -> dict[str, t.Any]:
     """Return the ``server_info`` options with which a host with the given variables is observed."""
     known = variables("etcd", **given)
-    fields = spec_of(
-        TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16", NEEDED
+    fields = evaluate_spec_fields(
+        TaskVariables(Templar(DataLoader()), known), known["__etcd_spec"], lambda _fields: "3.6.16", OBSERVATION_FIELDS
     )
-    return observation(fields, installs_client=True)
+    return server_info_options(fields, installs_client=True)
 
 
 def options_of(role: str, file: str, name: str, **given: t.Any) -> dict[str, t.Any]:

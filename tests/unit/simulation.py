@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencin
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
     cluster_id,
     gate,
-    joined_cluster,
+    initial_cluster_for_join,
     member_id,
     parse_initial_cluster,
     quorum,
@@ -64,7 +64,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     Step,
     Turn,
     condition,
-    pending,
+    find_restart_changes,
     plan,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.versions import CANCEL
@@ -948,7 +948,7 @@ class Run:
         if config is None or (leader is None and len(config.voters) != 2):
             raise Broken("a member that was added cost the cluster its quorum")
         yield
-        known = joined_cluster(world.listing(config), identifier, desired.name)
+        known = initial_cluster_for_join(world.listing(config), identifier, desired.name)
         return {"member": {"id": identifier}, "initial_cluster": known}
 
     def _spared(self, cluster: str, identifier: str) -> None:
@@ -1098,7 +1098,7 @@ class Run:
 
     def _differs(self, host: Host, step: Step) -> bool:
         observed, desired = self.world.observe(host), self.desired_hosts[host.name]
-        if pending(desired, observed):
+        if find_restart_changes(desired, observed):
             return True
         first = {**desired.environment, **(step.bootstrap or {})}
         return (
@@ -1275,7 +1275,11 @@ class Run:
         host, desired = self.world.host(step.host), self.desired_hosts[step.host]
         if step.action == "sync_files" and not self._well(host):
             raise Failed("not healthy")
-        if host.process is not None and not pending(desired, self.world.observe(host)) and self._well(host):
+        if (
+            host.process is not None
+            and not find_restart_changes(desired, self.world.observe(host))
+            and self._well(host)
+        ):
             if host.previous is not None:
                 self._effect()
                 host.previous = None

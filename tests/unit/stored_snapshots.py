@@ -12,7 +12,7 @@ import json
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 
 DAY = 86400.0
@@ -30,7 +30,7 @@ def write(
     return snapshot
 
 
-class FakePrograms(Programs):
+class FakePrograms(Binaries):
     """A fake etcdctl for the member ``own`` of three. ``health`` maps members to an error, or "" if healthy."""
 
     def __init__(self, own: int, health: t.Mapping[int, str]) -> None:

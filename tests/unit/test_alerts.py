@@ -18,12 +18,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import K
 
 FILES = Path(__file__).resolve().parents[2] / "playbooks" / "files"
 LIMITS = {
-    "disk-slow": {finding.LOG_WRITE, finding.DATABASE_COMMIT},
-    "network-slow": {finding.ROUND_TRIP},
-    "leader-unstable": {finding.LEADER_CHANGES},
-    "member-lags": {finding.LAG},
-    "history-kept": {finding.HISTORY},
-    "open-files-high": {finding.OPEN_FILES},
+    "disk-slow": {finding.MAX_WAL_WRITE_SECONDS, finding.MAX_COMMIT_SECONDS},
+    "network-slow": {finding.MAX_ROUND_TRIP_SECONDS},
+    "leader-unstable": {finding.LEADER_CHANGES_PER_HOUR},
+    "member-lags": {finding.MAX_LAG_ENTRIES},
+    "history-kept": {finding.MAX_HISTORY_REVISIONS},
+    "open-files-high": {finding.MAX_OPEN_FILES_SHARE},
 }
 # Members have no metrics for these.
 UNMEASURED = {"data-in-volume", "memory-high", "package-scripts", "processors-busy", "clock-differs", "settings-differ"}

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import template, unit_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit, template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.desired import VARIABLES
@@ -116,7 +116,7 @@ def test_units_have_nothing_new_that_an_older_systemd_would_need() -> None:
     """A directive that is not in these lists: look up its version, and what systemd 239 does without it."""
     needing = {"etcd_shutdown_wait": 60, "etcd_client_port": 379, "etcd_settings": {"memory-mlock": True}}
     deployments = ("systemd", "docker", "podman")
-    units = [unit_of(roles.member_spec(etcd_deployment=deployment, **needing)) for deployment in deployments]
+    units = [render_unit(roles.member_spec(etcd_deployment=deployment, **needing)) for deployment in deployments]
     units += map(template, ("backup.service", "backup.timer", "log.service"))
     units += [(roles.ROOT / "roles" / path).read_text() for path in TEMPLATES]
     used = {name for unit in units for name in re.findall(r"(?m)^([A-Z]\w+)=", unit)}

@@ -15,32 +15,36 @@ from pathlib import Path
 import pytest
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, prune
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import storing
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import Stored, note_of, stored
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
+    StoreOutcome,
+    note_path,
+    read_store_outcome,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Content,
     Piece,
+    archive_directory,
     chain_name,
-    directory_of,
     write_piece,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import restored
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import refuse_lost_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
     claim_copies,
-    own_copies,
     own_directory,
+    snapshot_copy_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import Attempt
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import Inventory
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
@@ -64,7 +68,7 @@ def copies(place: Path) -> None:
     directories = []
     for cluster, own in zip(BOTH, ("etcd", "etcd-2")):
         (place / cluster.inventories[0]).touch()
-        directories.append(own_copies(f"{place}/.etcd/backups/etcd", cluster, f"{place}/.etcd/pki/{own}"))
+        directories.append(snapshot_copy_directory(f"{place}/.etcd/backups/etcd", cluster, f"{place}/.etcd/pki/{own}"))
         claim_copies(directories[-1], cluster)
     assert len(set(directories)) == 2
 
@@ -82,16 +86,18 @@ def snapshots(place: Path) -> None:
     other = write(place, 1 * DAY, cluster_id="b1")
     former, newest = (write(place, day * DAY, cluster_id="a1") for day in (2, 9))
     assert prune(str(place), newest, DAY, 9 * DAY) == [former.path]
-    assert [snapshot.path for snapshot in kept_of(str(place), "etcd", ["b1"]).snapshots] == [other.path]
+    assert [snapshot.path for snapshot in find_cluster_backups(str(place), "etcd", ["b1"]).snapshots] == [other.path]
 
 
 def logs(place: Path) -> None:
     for cluster in BOTH:
-        chain = Path(directory_of(str(place), "etcd"), chain_name(5, "1f", cluster.ids[0]))
+        chain = Path(archive_directory(str(place), "etcd"), chain_name(5, "1f", cluster.ids[0]))
         chain.mkdir(parents=True)
         write_piece(str(chain), Piece("", 0, 5, 1, 0), Content(7, ("a.wal", 8, 16, 9)), b"x")
     for cluster in BOTH:
-        assert [chain.cluster_id for chain in kept_of(str(place), "etcd", cluster.ids).chains] == [*cluster.ids]
+        assert [chain.cluster_id for chain in find_cluster_backups(str(place), "etcd", cluster.ids).chains] == [
+            *cluster.ids
+        ]
 
 
 def repository(place: Path) -> None:
@@ -112,7 +118,7 @@ def data(place: Path) -> None:
     for cluster in BOTH:
         (place / cluster.ids[0]).mkdir()
         mark_restored(str(place / cluster.ids[0]), cluster.ids)
-    assert [restored(str(place / cluster.ids[0]))[1] for cluster in BOTH] == [cluster.ids for cluster in BOTH]
+    assert [read_restore_note(str(place / cluster.ids[0]))[1] for cluster in BOTH] == [cluster.ids for cluster in BOTH]
 
 
 def options_of(service: str, place: Path) -> dict[str, t.Any]:
@@ -128,12 +134,12 @@ def schedules(place: Path) -> None:
 
 
 def notes(place: Path) -> None:
-    first, second = (note_of(str(place), "etcd", f"/etc/{service}") for service in ("etcd", "etcd-events"))
+    first, second = (note_path(str(place), "etcd", f"/etc/{service}") for service in ("etcd", "etcd-events"))
     missing = Restic("etcd", {"RESTIC_REPOSITORY": str(place / "share")}, str(place / "no-restic"))
-    with pytest.raises(SnapshotError), storing(missing, Programs(str(place)), first):
+    with pytest.raises(SnapshotError), storing(missing, Binaries(str(place)), first):
         pass
-    assert stored(first).problem
-    assert stored(second) == Stored()
+    assert read_store_outcome(first).problem
+    assert read_store_outcome(second) == StoreOutcome()
 
 
 def metrics(place: Path) -> None:

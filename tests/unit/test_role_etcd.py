@@ -19,7 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of as unit_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.tests.unit import roles

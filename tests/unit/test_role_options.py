@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import server_options
 from ansible_collections.quorum.etcd.tests.unit import roles
 
@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit import roles
 def test_a_server_has_the_user_and_directory_of_its_variables(deployment: str) -> None:
     given = {"etcd_deployment": deployment, "etcd_user": "db", "etcd_config_dir": "/srv/db/config"}
     spec = roles.member_spec(**given)
-    unit = unit_of(spec)
+    unit = render_unit(spec)
     assert "/etc/etcd" not in unit
     assert "EnvironmentFile=/srv/db/config/etcd.env\n" in unit
     assert deployment == "podman" or "\nUser=db\nGroup=db\n" in unit

@@ -34,7 +34,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from prometheus_client.parser import text_string_to_metric_families
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import programs_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import instance_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import (
@@ -54,11 +54,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
-    command_of,
+    with_etcdctl_environment,
     write_operator_files,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 
 # What has a meaning for one of the readers, some letters that have none, and everything else.
@@ -100,7 +100,7 @@ def test_shells_and_scheduled_backups_read_the_connection(variables: dict[str, s
         path.write_text(render_environment(variables))
         assert shell(f". {path}; exec env -0").items() >= {**variables, "NO_PROXY": f"{proxy},"}.items()
         Path(place, "release").mkdir()
-        assert programs_of(place).connection == variables
+        assert instance_binaries(place).connection == variables
 
 
 @FEW
@@ -110,7 +110,7 @@ def test_the_command_for_an_operator(name: str) -> None:
         directory = Directory(os.path.join(place, name))
         directory.apply(Update("etcd"), NOW)
         write_operator_files(directory, ["https://a:2379"], NOW)
-        found = shell(command_of(directory, "exec env -0"))
+        found = shell(with_etcdctl_environment(directory, "exec env -0"))
         assert Path(found["ETCDCTL_CERT"]).read_text().startswith("-----BEGIN")
 
 
@@ -130,18 +130,18 @@ def test_a_procfile(variables: dict[str, str]) -> None:
         Path(place, "release").mkdir()
         Path(place, "release", "etcd").write_text("#!/bin/sh\nexec env -0\n")
         Path(place, "release", "etcd").chmod(0o755)
-        entry = unit_of(spec(deployment="procfile", config_dir=place, data_dir=f"{place}/data"))
+        entry = render_unit(spec(deployment="procfile", config_dir=place, data_dir=f"{place}/data"))
         assert shell(entry.partition(":")[2]).items() >= variables.items()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
 def test_the_name_of_a_cluster_changes_nothing_else_in_its_unit(deployment: str) -> None:
-    plain = directives(unit_of(spec(deployment=deployment, release="quay.io/etcd:v3.6.16")))
+    plain = directives(render_unit(spec(deployment=deployment, release="quay.io/etcd:v3.6.16")))
 
     @given(TEXT)
     def check(name: str) -> None:
-        unit = unit_of(spec(deployment=deployment, release="quay.io/etcd:v3.6.16", cluster=name))
+        unit = render_unit(spec(deployment=deployment, release="quay.io/etcd:v3.6.16", cluster=name))
         assert directives(unit) == plain
 
     check()
@@ -151,8 +151,8 @@ def test_the_name_of_a_cluster_changes_nothing_else_in_its_unit(deployment: str)
 def test_the_timer_for_backups(name: str) -> None:
     options = {"service": "etcd", "config_dir": "/etc/etcd", "every": "1h", "log_every": "1m", "keep": "7d"}
     options["directory"] = "/b"
-    files = schedule({**options, "cluster": name, "metrics": "", "environment": {"RESTIC_PASSWORD": name}})
-    plain = schedule({**options, "cluster": "x", "metrics": "", "environment": {}})
+    files = render_schedule_files({**options, "cluster": name, "metrics": "", "environment": {"RESTIC_PASSWORD": name}})
+    plain = render_schedule_files({**options, "cluster": "x", "metrics": "", "environment": {}})
     assert json.loads(files["config"])["cluster"] == name
     assert parse(files["environment"]).get("RESTIC_PASSWORD", "") == name
     for unit in ("service", "timer", "log_service"):
@@ -178,7 +178,7 @@ def test_metrics(cluster: str, member: str) -> None:
 @FEW
 @given(TEXT.filter(bool), TEXT.filter(lambda name: 0 < len(name.encode()) <= 64))
 def test_certificates(cluster: str, user: str) -> None:
-    authority = certificates.make_authority(cluster, NOW)
+    authority = certificates.generate_ca(cluster, NOW)
     name = certificates.common_name(authority.certificate)
     assert cluster.startswith(name.rpartition(" ")[0])
     signed = certificates.sign(authority, certificates.make_key()[1], ["a"], NOW, server=False, common_name=user)
@@ -189,7 +189,7 @@ def test_openssl_reads_the_same_names() -> None:
     program = shutil.which("openssl")
     if program is None:
         pytest.skip("there is no openssl")
-    text = certificates.to_pem(certificates.make_authority('Кластер конфигурации СПб, 100% \\ "a"', NOW).certificate)
+    text = certificates.to_pem(certificates.generate_ca('Кластер конфигурации СПб, 100% \\ "a"', NOW).certificate)
     command = [program, "x509", "-noout", "-subject", "-nameopt", "utf8,sep_multiline"]
     shown = subprocess.run(command, input=text, capture_output=True, text=True, check=True).stdout
     assert "CN=Кластер конфигурации СПб" in shown
@@ -274,7 +274,7 @@ def test_unprintable_text_is_shown_as_in_code() -> None:
 def test_options_of_containers(texts: list[str]) -> None:
     """systemd reads the line, then a shell, then the engine."""
     options = tuple(f"--label={text}" for text in texts)
-    unit = unit_of(spec(deployment="podman", release="quay.io/etcd:v3.6.16", container_options=options))
+    unit = render_unit(spec(deployment="podman", release="quay.io/etcd:v3.6.16", container_options=options))
     start = dict(directives(unit))["ExecStart"]
     script = re.sub(r"\\(.)", r"\1", start.partition(" -c '")[2][:-1]).replace("%%", "%").replace("$$", "$")
     script = script.replace("exec /usr/bin/podman", "exec printf '%s\\0'")

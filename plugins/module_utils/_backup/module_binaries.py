@@ -12,8 +12,8 @@ import typing as t
 
 from .._client.transport import Connection
 from .._core.errors import InvalidInput
-from .._module_support.argspec import connection_of
-from .snapshot.binaries import Programs, programs_of
+from .._module_support.argspec import connection_from_params
+from .snapshot.binaries import Binaries, instance_binaries
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
@@ -30,18 +30,18 @@ def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
     return {name: value for name, value in variables.items() if value}
 
 
-def programs_for(params: t.Mapping[str, t.Any]) -> Programs:
+def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     """Return the etcd binaries and their connection for a module's options.
 
     The binaries come from the option ``programs``, or else from the instance in ``config_dir``, or else from ``PATH``.
 
     :raises InvalidInput: neither option is set, and etcdctl is not in ``PATH``.
     """
-    connection = connection_of(params)
+    connection = connection_from_params(params)
     if params["config_dir"]:
-        instance_programs = programs_of(params["config_dir"])
+        instance_programs = instance_binaries(params["config_dir"])
         login = Connection(user=connection.user, password=connection.password)
-        return Programs(
+        return Binaries(
             params["programs"] or instance_programs.directory,
             {**instance_programs.connection, **etcdctl_variables("", login)},
             instance_programs.data_dir,
@@ -51,4 +51,4 @@ def programs_for(params: t.Mapping[str, t.Any]) -> Programs:
     directory = params["programs"] or os.path.dirname(shutil.which("etcdctl") or "")
     if not directory:
         raise InvalidInput("etcdctl is not installed.", remedy="Set programs to the directory that has it.")
-    return Programs(directory, variables)
+    return Binaries(directory, variables)

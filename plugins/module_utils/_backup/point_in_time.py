@@ -19,13 +19,13 @@ import shutil
 import tempfile
 import typing as t
 
-from .._core.duration import moment_text
+from .._core.duration import time_text
 from .._core.errors import Refused
 from .._core.image_name import ImageName
 from .._core.version import Version
 from .restore import pack_snapshot
-from .snapshot.binaries import Programs, copy_image_binaries
-from .snapshot.files import Snapshot, SnapshotError, is_whole
+from .snapshot.binaries import Binaries, copy_image_binaries
+from .snapshot.files import Snapshot, SnapshotError, is_intact
 from .snapshot.order import read_state
 from .snapshot.server import Hash
 from .snapshot.unprivileged import scratch_directory
@@ -35,14 +35,14 @@ from .wal_archive.pieces import (
     Chain,
     Piece,
     find_raft_snapshot_piece,
+    last_index_at,
     pieces_to_replay,
     raft_index,
-    reached_at,
     restorable,
     restorable_text,
 )
 from .wal_archive.replay import replay_archive
-from .wal_archive.stored import kept_of
+from .wal_archive.stored import find_cluster_backups
 from .wal_archive.timeline import contradicts_snapshot
 
 _RELEASES_DIRECTORY = "/opt/etcd"  # where the role installs the releases that belong to no instance
@@ -65,8 +65,8 @@ class Replay:
     time: float
 
 
-def snapshot_of_moment(
-    programs: Programs,
+def snapshot_from_archive(
+    programs: Binaries,
     backups: str,
     cluster: str,
     file: str,
@@ -83,19 +83,19 @@ def snapshot_of_moment(
     :param members: a function that observes the running cluster, for the verification.
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
     :raises SnapshotError: the point in time cannot be restored, or a file is damaged.
-    :raises Refused: the backup needs another release of etcd, see ``able_to_read``.
+    :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
     """
-    return _write_snapshot(programs, replay_of(backups, cluster, moment, ids), cluster, file, members)
+    return _write_snapshot(programs, plan_replay(backups, cluster, moment, ids), cluster, file, members)
 
 
 def _write_snapshot(
-    programs: Programs, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
+    programs: Binaries, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
 ) -> Snapshot:
-    """Replay the WAL, write the result to ``file``, and return its description. See ``snapshot_of_moment``."""
+    """Replay the WAL, write the result to ``file``, and return its description. See ``snapshot_from_archive``."""
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replay_archive(
-            able_to_read(programs, replay.base.version),
+            compatible_binaries(programs, replay.base.version),
             replay.base.path,
             replay.raft,
             replay.pieces,
@@ -119,7 +119,7 @@ def _write_snapshot(
     )
 
 
-def able_to_read(programs: Programs, version: str) -> Programs:
+def compatible_binaries(programs: Binaries, version: str) -> Binaries:
     """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
     These are ``programs`` unless their minor version is older, as after a downgrade. In that case, return the binaries
@@ -132,11 +132,11 @@ def able_to_read(programs: Programs, version: str) -> Programs:
         return programs
     release = _release_location(programs, version)
     if release.startswith("/") and os.path.isfile(os.path.join(release, "etcd")):
-        return Programs(release, owner=programs.owner)
+        return Binaries(release, owner=programs.owner)
     if not release.startswith("/"):
         with contextlib.suppress(SnapshotError):
             config_dir = os.path.dirname(os.path.dirname(programs.directory))
-            return Programs(copy_image_binaries(release, config_dir), owner=programs.owner)
+            return Binaries(copy_image_binaries(release, config_dir), owner=programs.owner)
     raise Refused(
         f"The backup is from etcd {version}, which etcd {own} cannot read, and this host has no {release}.",
         remedy="Install it.",
@@ -144,7 +144,7 @@ def able_to_read(programs: Programs, version: str) -> Programs:
     )
 
 
-def _release_location(programs: Programs, version: str) -> str:
+def _release_location(programs: Binaries, version: str) -> str:
     """Return where to expect another etcd version: an image of the same repository, or a sibling release directory."""
     image = ImageName.parse(programs.image) if programs.image else None
     if image is not None and image.version:
@@ -154,22 +154,22 @@ def _release_location(programs: Programs, version: str) -> str:
     return os.path.join(os.path.dirname(directory) if is_release else _RELEASES_DIRECTORY, version)
 
 
-def replay_of(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
-    """Choose the base snapshot and the pieces for a point in time. See ``snapshot_of_moment`` for the parameters.
+def plan_replay(backups: str, cluster: str, moment: float | None, ids: t.Collection[str]) -> Replay:
+    """Choose the base snapshot and the pieces for a point in time. See ``snapshot_from_archive`` for the parameters.
 
     :raises SnapshotError: the point in time cannot be restored.
     """
-    all_chains, taken = kept_of(backups, cluster, ids)
+    all_chains, taken = find_cluster_backups(backups, cluster, ids)
     replay = choose_intact_replay(all_chains, taken, moment)
     if replay is None:
-        when = "any point in time" if moment is None else moment_text(moment)
+        when = "any point in time" if moment is None else time_text(moment)
         kept = restorable_text(restorable(all_chains, taken))
         raise SnapshotError(f"{backups} has no snapshot and WAL archive from which {when} can be restored. {kept}")
     return replay
 
 
-def stored_moment(
-    programs: Programs, repository: OwnBackups, cluster: str, file: str, moment: float | None = None
+def snapshot_from_repository(
+    programs: Binaries, repository: OwnBackups, cluster: str, file: str, moment: float | None = None
 ) -> Snapshot:
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
@@ -184,7 +184,7 @@ def stored_moment(
     spans: list[tuple[float, float]] = []
     try:
         for backups in repository.fetch_logs(directory, snapshot.ids, moment):
-            chains = kept_of(backups, cluster, snapshot.ids).chains
+            chains = find_cluster_backups(backups, cluster, snapshot.ids).chains
             try:
                 replay = _stored_replay(repository, chains, snapshot, moment, backups)
                 if replay is None:
@@ -202,7 +202,7 @@ def stored_moment(
     except SnapshotError as error:
         problem = str(error)
     if moment is not None:
-        text = f"The restic repository has no WAL archive from which {moment_text(moment)} can be restored."
+        text = f"The restic repository has no WAL archive from which {time_text(moment)} can be restored."
         raise SnapshotError(f"{text} {problem}".strip())
     os.replace(snapshot.path, file)
     problem = f"without the log since then: {problem}" if problem else snapshot.problem
@@ -274,7 +274,7 @@ def choose_intact_replay(
     """Call ``choose_replay`` until it returns ``None`` or a replay whose base snapshot is not damaged."""
     while True:
         replay = choose_replay(all_chains, taken, moment)
-        if replay is None or not replay.base.path or is_whole(replay.base.path):
+        if replay is None or not replay.base.path or is_intact(replay.base.path):
             return replay
         taken = [snapshot for snapshot in taken if snapshot != replay.base]
 
@@ -292,7 +292,7 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
     for chain in reversed(all_chains):
         if present not in ("", chain.cluster_id) or not _covers_time(chain, moment):
             continue
-        index = chain.pieces[-1].last if moment is None else reached_at(chain.pieces, moment)
+        index = chain.pieces[-1].last if moment is None else last_index_at(chain.pieces, moment)
         until = chain.pieces[-1].until if moment is None else moment
         beginning = Snapshot("", "", chain.cluster_id, "", "", 0, chain.pieces[0].until, 0)  # of an empty cluster
         for base in (*newest_first, *([beginning] if chain.is_whole else ())):

@@ -16,7 +16,7 @@ import typing as t
 from .._core.settings.envfile import parse
 from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
-from .snapshot.binaries import Programs, scheduled_binaries
+from .snapshot.binaries import Binaries, scheduled_binaries
 from .snapshot.files import SnapshotError
 from .snapshot.repository import check_new_variables
 
@@ -32,9 +32,9 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
         return ""
     config, secrets = json.loads(files["config"]), parse(files["environment"])
     require_responsive([config.get("directory")])
-    programs = Programs("/nowhere")
+    programs = Binaries("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
         present = scheduled_binaries(schedule.config_path, config)
         login = {name: value for name, value in secrets.items() if name.startswith("ETCDCTL_")}
-        programs = Programs(present.directory, {**present.connection, **login})
+        programs = Binaries(present.directory, {**present.connection, **login})
     return check_new_variables(config, secrets, programs, check_mode=check_mode)

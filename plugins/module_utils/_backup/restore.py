@@ -24,7 +24,7 @@ from .._core.model import Clock, RunCommand, Space, size_text
 from .._data_directory import datadir, wal
 from .._data_directory.bolt import Database
 from .._deployment.containers import ENGINES, Engine
-from .._machine.files import list_directory, no_space, remove_whole, sync, verify_free
+from .._machine.files import list_directory, no_space_error, remove_path, sync, verify_free
 from .._machine.owner_files import (
     copy_files,
     copy_stream,
@@ -37,21 +37,21 @@ from .._machine.pinned_paths import descriptor_path
 from .._machine.service_user import Owner, make_directory
 from .._machine.waiting import Waiting
 from .schedule import read_backup_config
-from .snapshot.binaries import Programs, copy_image_binaries
+from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.directory import is_safe
-from .snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, space_for
+from .snapshot.files import RESTORED_FROM, Snapshot, keep_snapshot, plain_name, required_space
 from .snapshot.server import Hash
 from .snapshot.unprivileged import Ids, scratch_directory
-from .snapshot.verification import MAX_STALL_SECONDS, hash_of
-from .wal_archive.pieces import stamp_of
-from .wal_archive.replay import applied
+from .snapshot.verification import MAX_STALL_SECONDS, hash_snapshot
+from .wal_archive.pieces import format_timestamp
+from .wal_archive.replay import apply_wal
 
 KEY = b"/quorum.etcd/restored"
 _NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
 _BLOCK_BYTES = 1 << 20
 _MAX_COMPARED_BYTES = 256 << 20  # the hashes of larger databases are not compared after a restore
 _IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
-_LIMIT = 300.0
+_COPY_TIMEOUT_SECONDS = 300.0
 _RETRY_SECONDS = 0.05
 
 
@@ -84,7 +84,7 @@ class NewMember:
         )
 
 
-def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Programs:
+def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:
     """Return the etcd binaries of a release, which is either an absolute directory or a container image.
 
     The binaries of an image are copied into ``config_dir``.
@@ -92,13 +92,13 @@ def programs_of_release(release: str, config_dir: str, run: RunCommand, owner: I
     :raises SnapshotError: no container engine has the image.
     """
     if release.startswith("/"):
-        return Programs(release, owner=owner)
+        return Binaries(release, owner=owner)
     ids = (Engine(name, run).image_id(release) for name in ENGINES)
-    return Programs(copy_image_binaries(next(filter(None, ids), release), config_dir), image=release, owner=owner)
+    return Binaries(copy_image_binaries(next(filter(None, ids), release), config_dir), image=release, owner=owner)
 
 
 def prepare(
-    programs: Programs, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
+    programs: Binaries, snapshot: str, member: NewMember, data_dir: str, wal_dir: str, owner: Owner, *, rehearse: bool
 ) -> Hash | None:
     """Restore a snapshot into the staging directories of a member's data and WAL. The current data is not changed.
 
@@ -108,22 +108,22 @@ def prepare(
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
     :raises Refused: there is not enough disk space.
     """
-    prepared = datadir.beside(data_dir)
+    prepared = datadir.staging_path(data_dir)
     discard(data_dir, wal_dir)
     verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
     content = None
     if rehearse:
-        with workplace(data_dir) as temporary:
-            content = hash_of(programs, snapshot, temporary)
+        with work_directory(data_dir) as temporary:
+            content = hash_snapshot(programs, snapshot, temporary)
     with create_private_directory(prepared) as staging:
         restored = os.path.join(staging, "data")
         programs.restore(snapshot, restored, *member.options)
         if wal_dir:
-            _move_wal(os.path.join(restored, "member", "wal"), datadir.beside(wal_dir))
+            _move_wal(os.path.join(restored, "member", "wal"), datadir.staging_path(wal_dir))
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
         datadir.mark_restored(staging, member.former_ids, member.former_end, datadir.known_members(data_dir))
-    for prepared_path in filter(os.path.isdir, (prepared, datadir.beside(wal_dir) if wal_dir else "")):
+    for prepared_path in filter(os.path.isdir, (prepared, datadir.staging_path(wal_dir) if wal_dir else "")):
         make_directory(prepared_path, owner)
     return content
 
@@ -143,7 +143,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
 
     :raises Refused: there is not enough disk space.
     """
-    directory = os.path.dirname(datadir.beside(data_dir))
+    directory = os.path.dirname(datadir.staging_path(data_dir))
     os.makedirs(directory, exist_ok=True)
     verify_free(directory, copies * (size + _NEW_WAL_BYTES), "restoring next to the current data")
 
@@ -161,13 +161,13 @@ def verify_quota(space: Space) -> None:
         )
 
 
-def kept_snapshot(data_dir: str) -> str:
+def staged_snapshot_path(data_dir: str) -> str:
     """Return the path at which a host keeps the snapshot that it created for a restore, until its data is staged."""
-    return f"{datadir.beside(data_dir)}.db"
+    return f"{datadir.staging_path(data_dir)}.db"
 
 
 @contextlib.contextmanager
-def workplace(data_dir: str) -> t.Iterator[str]:
+def work_directory(data_dir: str) -> t.Iterator[str]:
     """Provide a private temporary directory on the disk of ``data_dir``, and remove it afterwards.
 
     It uses the path of the staging directory, so staged data is discarded first. If this process is killed, the next
@@ -175,7 +175,7 @@ def workplace(data_dir: str) -> t.Iterator[str]:
     lead through that parent.
     """
     discard(data_dir, "")
-    path = datadir.beside(data_dir)
+    path = datadir.staging_path(data_dir)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     try:
         with create_private_directory(path) as pinned:
@@ -189,9 +189,9 @@ def workplace(data_dir: str) -> t.Iterator[str]:
 def discard(data_dir: str, wal_dir: str) -> None:
     """Remove the staging directories of the data directory and the WAL directory, ignoring errors."""
     for path in filter(None, (data_dir, wal_dir)):
-        parent, name = os.path.split(datadir.beside(path))
+        parent, name = os.path.split(datadir.staging_path(path))
         with contextlib.suppress(OSError), open_directory(parent) as directory:
-            remove_whole(os.path.join(descriptor_path(directory), name))
+            remove_path(os.path.join(descriptor_path(directory), name))
 
 
 def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str]:
@@ -206,14 +206,14 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
     return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
 
 
-def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
+def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
     The snapshot is moved into the backup directory once the data is in place. No snapshot is created if backups are not
     scheduled. If there is not enough space, the member takes its own base snapshot later.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
-    prepared = datadir.beside(data_dir)
+    prepared = datadir.staging_path(data_dir)
     database = os.path.join(prepared, "member", "snap", "db")
     if not waiting:
         return
@@ -222,7 +222,7 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     if shutil.disk_usage(waiting).free < os.path.getsize(database) + _NEW_WAL_BYTES:
         return
     now = time.time()
-    path = os.path.join(waiting, f"{plain_name(cluster)}-{stamp_of(now)}-{plain_name(member.name)}.db")
+    path = os.path.join(waiting, f"{plain_name(cluster)}-{format_timestamp(now)}-{plain_name(member.name)}.db")
     copy = os.path.join(waiting, "member", "snap")
     os.makedirs(copy)
     with open_file(database) as source:
@@ -231,7 +231,7 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     with contextlib.closing(Database(path)) as content:
         revision = content.applied()[1]
     _member_id, cluster_id = wal.identity(
-        datadir.beside(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
+        datadir.staging_path(wal_dir) if wal_dir else os.path.join(prepared, "member", "wal")
     )
     keep_snapshot(
         Snapshot(
@@ -250,26 +250,26 @@ def keep_beginning(programs: Programs, config_dir: str, data_dir: str, wal_dir: 
     )
 
 
-def place_beginning(config_dir: str, data_dir: str) -> None:
-    """Move the pending snapshot from ``keep_beginning`` into the backup directory, its description file first."""
+def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
+    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first."""
     waiting = _pending_snapshot_location(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
     shutil.rmtree(waiting, ignore_errors=True)
 
 
-def place(data_dir: str, wal_dir: str, now: float) -> list[str]:
+def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
 
     The server must be stopped.
 
     :raises DataError: no data was staged, or a directory cannot be moved.
     """
-    if not os.path.isdir(datadir.beside(data_dir)):
+    if not os.path.isdir(datadir.staging_path(data_dir)):
         raise DataError(f"No data was prepared for {data_dir}.", remedy="Run again.")
     done = []
     for path in filter(None, (wal_dir, data_dir)):  # the data last, because it marks the member as restored
-        if not os.path.isdir(datadir.beside(path)):
+        if not os.path.isdir(datadir.staging_path(path)):
             continue
         aside = datadir.move_aside(path, now=now)
         datadir.move_in(path)
@@ -277,7 +277,7 @@ def place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     return done
 
 
-def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str) -> None:
+def snapshot_of_data(programs: Binaries, data_dir: str, wal_dir: str, file: str) -> None:
     """Write a snapshot to ``file`` from a copy of the data of a member whose cluster has lost its quorum.
 
     The member does not know which of its last WAL entries were committed, so all entries of the copy are treated as
@@ -288,9 +288,9 @@ def snapshot_of_data(programs: Programs, data_dir: str, wal_dir: str, file: str)
     """
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         copy = os.path.join(temporary, "data")
-        _copy(data_dir, wal_dir or os.path.join(data_dir, "member", "wal"), copy)
-        index = wal.complete(os.path.join(copy, "member", "wal"))
-        with applied(programs, copy, index, alone=True):
+        _copy_member_data(data_dir, wal_dir or os.path.join(data_dir, "member", "wal"), copy)
+        index = wal.commit_all_entries(os.path.join(copy, "member", "wal"))
+        with apply_wal(programs, copy, index, alone=True):
             pass
         pack_snapshot(copy, file)
 
@@ -310,7 +310,7 @@ def pack_snapshot(data_dir: str, file: str) -> None:
     shutil.move(database, file)  # the scratch directory may be on another file system
 
 
-def _copy(data_dir: str, log_dir: str, copy: str) -> None:
+def _copy_member_data(data_dir: str, log_dir: str, copy: str) -> None:
     """Copy a member's database, raft snapshots and WAL to the directory ``copy``, retrying until the database is idle.
 
     A server without quorum may keep running, because it only writes while it applies its last entries.
@@ -318,7 +318,7 @@ def _copy(data_dir: str, log_dir: str, copy: str) -> None:
     :raises DataError: the database keeps changing, or the data cannot be copied.
     """
     database = os.path.join(data_dir, "member", "snap", "db")
-    waiting = Waiting("the end of all writes", time.monotonic(), _LIMIT)
+    waiting = Waiting("the end of all writes", time.monotonic(), _COPY_TIMEOUT_SECONDS)
     try:
         while True:
             before = os.stat(database)
@@ -390,7 +390,7 @@ def _collect_hashes(
     return hashes
 
 
-def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
+def copy_for_fetch(paths: t.Iterable[str], directory: str) -> list[str]:
     """Copy files to a directory of the connecting user, from which Ansible fetches them. Return the file names.
 
     :raises DataError: there is not enough disk space.
@@ -399,8 +399,8 @@ def hand_over(paths: t.Iterable[str], directory: str) -> list[str]:
     names = []
     for path in paths:
         name = os.path.basename(path)
-        if shutil.disk_usage(directory).free < space_for(os.path.getsize(path)):
-            raise no_space(path, directory)
+        if shutil.disk_usage(directory).free < required_space(os.path.getsize(path)):
+            raise no_space_error(path, directory)
         is_root = os.geteuid() == 0
         mode = 0o600 if is_root else 0o644
         with open_file(path) as source, open_directory(directory) as folder, create_entry(folder, name, mode) as target:

@@ -26,7 +26,7 @@ import typing as t
 from .._core.errors import Refused, ServiceError
 from .._core.model import RunCommand
 from .._deployment.host_tool.installer import HostTool, is_stable_interpreter, stable_interpreter_path
-from .._machine.files import read_text, remove_file, write_whole
+from .._machine.files import read_text, remove_file, write_atomically
 from .._machine.systemd_jobs import blocking_units
 from .._machine.trust import find_untrusted, reclaim_directory
 from .._machine.unresponsive import require_responsive
@@ -47,7 +47,7 @@ _DIFF_FILES = ("timer", "config")
 _MANAGED = "# Managed by quorum.etcd"  # the first line of units
 
 
-def shown(files: t.Mapping[str, str]) -> str:
+def diff_text(files: t.Mapping[str, str]) -> str:
     """Return the text of the timer unit and the configuration in ``files`` for a diff. Secrets are left out."""
     return "".join(files.get(name, "") for name in _DIFF_FILES)
 
@@ -142,7 +142,7 @@ class Schedule:
 
     def text(self) -> str:
         """Return the text of the installed timer unit and configuration for a diff. Secrets are left out."""
-        return shown({name: read_text(self._paths[name]) for name in _DIFF_FILES})
+        return diff_text({name: read_text(self._paths[name]) for name in _DIFF_FILES})
 
     def foreign_units(self) -> list[str]:
         """Return the paths of unit files that have the schedule's names, but that another tool has written."""
@@ -246,7 +246,7 @@ class Schedule:
             if _reporting_settings(files.get("config", "")) != _reporting_settings(read_text(self._paths["config"])):
                 self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
             for name in changed:
-                write_whole(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
+                write_atomically(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
             self._systemctl("daemon-reload")
             if "log_service" in files:
                 self._restart(self._log_unit)
@@ -254,7 +254,7 @@ class Schedule:
             for path in self._former:  # only now, because the previous units ran these files
                 remove_file(path)
             if self._tool.is_requested:
-                write_whole(self._started_checksum, self._installed_checksum(), 0o644)
+                write_atomically(self._started_checksum, self._installed_checksum(), 0o644)
             self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]

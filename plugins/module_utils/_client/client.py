@@ -36,7 +36,7 @@ _COMPACTED = "has been compacted"
 
 # Paging for get_prefix: the number of keys in the first page, the target size of later pages, the estimated size of a
 # key without its value in a response, and the limits for the whole result.
-_PAGE = 100
+_FIRST_PAGE_KEYS = 100
 _PAGE_BYTES = 8 << 20
 _KEY_OVERHEAD_BYTES = 800
 MAX_KEYS = 100_000
@@ -354,7 +354,7 @@ class Client:
     def _get_prefix(self, prefix: bytes, limit: int) -> KeyPage:
         """Make one attempt of ``get_prefix``: read all pages at the revision of the first page."""
         keys = KeyRange.of_prefix(prefix)
-        first = page = self.get_range(keys, limit=min(limit or _PAGE, _PAGE))
+        first = page = self.get_range(keys, limit=min(limit or _FIRST_PAGE_KEYS, _FIRST_PAGE_KEYS))
         number = min(limit or first.count, first.count)
         entries, size = list(first.entries), 0
         while True:
@@ -363,7 +363,7 @@ class Client:
                 raise _too_many_keys_error(prefix, first.count)
             if len(entries) >= number or not page.entries:
                 return dataclasses.replace(first, entries=tuple(entries))
-            rest, length = KeyRange(entries[-1].key + b"\0", keys.end), min(number - len(entries), next_length(page))
+            rest, length = KeyRange(entries[-1].key + b"\0", keys.end), min(number - len(entries), next_page_size(page))
             page = self.get_range(rest, limit=length, revision=first.revision)
             entries += page.entries
 
@@ -489,7 +489,7 @@ def _operation(write: Write) -> dict[str, t.Any]:
     return {"request_put": {"key": _base64(write.key), "value": _base64(write.value), "lease": str(write.lease)}}
 
 
-def next_length(page: KeyPage) -> int:
+def next_page_size(page: KeyPage) -> int:
     """Return how many keys to request for the page after ``page``, so that the response stays near ``_PAGE_BYTES``.
 
     The estimate assumes that neighboring keys have values of similar size. A page has at most ten times as many keys as

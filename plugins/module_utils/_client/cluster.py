@@ -222,13 +222,15 @@ def require_endpoints(endpoints: t.Collection[str]) -> None:
         raise InvalidInput("endpoints is empty.", remedy="Set endpoints.")
 
 
-def cluster_client_of(params: t.Mapping[str, t.Any], connection: Connection, *, whole: bool = True) -> ClusterClient:
+def create_cluster_client(
+    params: t.Mapping[str, t.Any], connection: Connection, *, whole: bool = True
+) -> ClusterClient:
     """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``."""
     transport = params["transport"]
     return ClusterClient(params["endpoints"], lambda url: connect(url, connection, transport=transport), whole=whole)
 
 
-def on_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
+def request_from_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
     """Call ``request`` with one client after another, and return the first result. The request must be idempotent.
 
     :raises ClientError: no server could serve the request, or a server rejected it.

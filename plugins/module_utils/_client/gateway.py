@@ -18,7 +18,7 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
-from .._core.address import shown
+from .._core.address import without_credentials
 from .._core.errors import (
     ClientError,
     ForVoters,
@@ -168,7 +168,7 @@ def gateway_path(rpc: str) -> str:
     return "/v3/" + (_OTHER_PATHS.get(rpc) or "/".join([service, *words[:2]]).lower())
 
 
-def error_of(endpoint: str, subject: str, status: int, body: str) -> ClientError:
+def response_error(endpoint: str, subject: str, status: int, body: str) -> ClientError:
     """Build the exception, with a remedy if one is known, for a response whose HTTP status is not 200.
 
     :param subject: the call or the path that was requested.
@@ -183,7 +183,7 @@ def error_of(endpoint: str, subject: str, status: int, body: str) -> ClientError
             kind, remedy = error.kind, error.remedy
             break
     else:
-        kind = _BY_CODE.get(code) or kind_of(status)
+        kind = _BY_CODE.get(code) or error_class(status)
     if kind is NotFound and (not code or reason == "Not Found"):
         remedy = (
             "Check that this is a client URL of an etcd server, that its version has this call, and that its gateway "
@@ -198,7 +198,7 @@ def error_of(endpoint: str, subject: str, status: int, body: str) -> ClientError
     )
 
 
-def kind_of(status: int) -> type[ClientError]:
+def error_class(status: int) -> type[ClientError]:
     """Return the exception class for an HTTP error status."""
     return _BY_STATUS.get(status) or (Unavailable if status >= http.client.INTERNAL_SERVER_ERROR else Rejected)
 
@@ -333,7 +333,7 @@ class GatewayTransport:
         body = json.dumps(request).encode("ascii")
         status, text = self._exchange("POST", gateway_path(rpc), body, headers, limit)
         if status != http.client.OK:
-            raise error_of(self.endpoint, rpc, status, text)
+            raise response_error(self.endpoint, rpc, status, text)
         answer = json_object(text)
         if answer is None:
             raise not_etcd_error(self.endpoint, rpc, reason="not JSON")
@@ -423,7 +423,8 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
     :raises InvalidInput: the endpoint or a certificate file is not valid.
     """
     invalid = InvalidInput(
-        f"{shown(endpoint)!r} is not a valid endpoint.", remedy="Use http://HOST:PORT or https://HOST:PORT."
+        f"{without_credentials(endpoint)!r} is not a valid endpoint.",
+        remedy="Use http://HOST:PORT or https://HOST:PORT.",
     )
     try:
         url = urlsplit(endpoint)

@@ -24,7 +24,7 @@ from urllib.parse import urlsplit
 from .._core.address import bracketed
 from .._core.errors import ClientError, InvalidInput, NotFound, Unreachable
 from .._machine.files import read_bytes, read_text
-from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, error_of, tls_error
+from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, response_error, tls_error
 from .grpc_proto import Messages
 from .transport import Connection, LibraryMissing
 
@@ -134,7 +134,7 @@ def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float)
             reason=details,
         )
     if code not in {_CANCELLED, _UNKNOWN, _INTERNAL, _UNAVAILABLE} or from_etcd:
-        return error_of(endpoint, rpc, 0, json.dumps({"code": code, "message": details}))
+        return response_error(endpoint, rpc, 0, json.dumps({"code": code, "message": details}))
     if "CERTIFICATE_VERIFY_FAILED" in words or "HOSTNAME VERIFICATION" in words or "PEER NAME" in words:
         return tls_error("untrusted", endpoint, details)
     if "ALERT" in words or "UNWRAP FAILED" in words:

@@ -13,7 +13,7 @@ import typing as t
 
 from .._core.errors import DataError
 from .client import Client, KeyValue, connect
-from .cluster import on_any, require_endpoints
+from .cluster import request_from_any, require_endpoints
 from .key_range import KeyRange
 from .transport import Connection
 
@@ -46,9 +46,9 @@ def read_keys(
     :raises InvalidInput: there are too many keys.
     """
     if prefix:
-        page = on_any(clients, lambda client: client.get_prefix(key.encode(), limit=limit))
+        page = request_from_any(clients, lambda client: client.get_prefix(key.encode(), limit=limit))
     else:
-        page = on_any(clients, lambda client: client.get_range(KeyRange(key.encode())))
+        page = request_from_any(clients, lambda client: client.get_range(KeyRange(key.encode())))
     entries = [
         {
             "key": entry.key.decode("utf-8", "replace"),

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from .._core.errors import InvalidInput, Refused
-from .._core.model import Alarm, Member, ObservedEndpoint, fill, leader_of
+from .._core.model import Alarm, Member, ObservedEndpoint, fill, reported_leader_id
 from .._core.version import Version
 from .quorum import MAX_PROMOTION_LAG_ENTRIES, quorum
 
@@ -92,10 +92,10 @@ class ServersView(t.NamedTuple):
     alarms: tuple[Alarm, ...]
 
 
-def view_of(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
+def combine_endpoints(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
     """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all alarms."""
     statuses = [endpoint.status for endpoint in observed if endpoint.status is not None]
-    leader_id = leader_of(statuses)
+    leader_id = reported_leader_id(statuses)
     return ServersView(
         leader_id,
         next((status.raft_index for status in statuses if status.member_id == leader_id), None),
@@ -103,7 +103,7 @@ def view_of(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
     )
 
 
-def health_of(
+def assess_health(
     observed: t.Sequence[ObservedEndpoint], members: t.Sequence[Member] | None, linearizable: bool = True
 ) -> ClusterHealth:
     """Assess the health of a cluster from the responses of its endpoints.
@@ -120,8 +120,8 @@ def health_of(
         endpoint for endpoint in observed if endpoint.status is not None and endpoint.status.cluster_id != cluster_id
     ]
     own = [endpoint for endpoint in observed if endpoint not in others]
-    view = view_of(own)
-    rows = tuple(row_of(member, _find_endpoint(member, own), view) for member in members or ())
+    view = combine_endpoints(own)
+    rows = tuple(member_health(member, _find_endpoint(member, own), view) for member in members or ())
     voters = [row for row in rows if not row.is_learner]
     if members is None:
         has_quorum = any(endpoint.healthy for endpoint in own)
@@ -160,7 +160,7 @@ def downgrade_target(observed: t.Iterable[ObservedEndpoint]) -> str:
     return next(filter(None, targets), "")
 
 
-def successor(now: ClusterHealth, *, to: str = "", away_from: str = "") -> MemberHealth | None:
+def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> MemberHealth | None:
     """Return the member to transfer leadership to, or ``None`` if no transfer is necessary.
 
     :param to: the name or ID of the desired leader. The default is the healthy voter with the least lag.
@@ -191,7 +191,7 @@ def successor(now: ClusterHealth, *, to: str = "", away_from: str = "") -> Membe
     return min(candidates, key=lambda row: (row.lag or 0, row.name, row.id))
 
 
-def obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
+def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
     """Return the reasons why a switchover to the members with the IDs ``coming`` cannot start now, as clauses.
 
     The reasons are any alarm in the cluster, and each of these members that is unlisted, unhealthy or too far behind.
@@ -241,7 +241,7 @@ def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> Ob
     return max(own, key=lambda candidate: candidate.healthy) if own else None
 
 
-def row_of(member: Member, endpoint: ObservedEndpoint | None, view: ServersView) -> MemberHealth:
+def member_health(member: Member, endpoint: ObservedEndpoint | None, view: ServersView) -> MemberHealth:
     """Build the health entry of a member from its endpoint's responses. ``endpoint`` is ``None`` if not checked."""
     status = endpoint.status if endpoint is not None else None
     lag = None

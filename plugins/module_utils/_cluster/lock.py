@@ -7,7 +7,7 @@
 Without the lock, two concurrent runs could each find that the cluster keeps its quorum without one member, and stop two
 members.
 
-The lock of a killed run expires after ``TTL``. Its lease may last longer, because etcd raises the lifetime of a
+The lock of a killed run expires after ``TTL_SECONDS``. Its lease may last longer, because etcd raises the lifetime of a
 lease to one and a half election timeouts, which can be 75 s.
 """
 
@@ -17,14 +17,14 @@ import contextlib
 import typing as t
 
 from .._client.client import Client, Write
-from .._client.cluster import on_any
+from .._client.cluster import request_from_any
 from .._core.errors import ClientError
 
 KEY = b"/quorum.etcd/turn"
-TTL = 10
-RENEW = 3.0
+TTL_SECONDS = 10
+RENEW_INTERVAL_SECONDS = 3.0
 CALL_TIMEOUT_SECONDS = 1.5  # timeout of one request, in seconds
-LOCK_HELD_REMEDY = f"Run again later. The lock of a killed run expires after {TTL} s."  # the remedy
+LOCK_HELD_REMEDY = f"Run again later. The lock of a killed run expires after {TTL_SECONDS} s."  # the remedy
 
 
 class Lock:
@@ -47,7 +47,7 @@ class Lock:
     @property
     def held(self) -> bool:
         """Whether this run certainly holds the lock: its lease cannot have expired since the last renewal."""
-        return self._revision > 0 and self._monotonic() - self._kept < TTL - CALL_TIMEOUT_SECONDS
+        return self._revision > 0 and self._monotonic() - self._kept < TTL_SECONDS - CALL_TIMEOUT_SECONDS
 
     def __enter__(self) -> None:
         """Do nothing. Call ``take`` inside the block to acquire the lock."""
@@ -69,12 +69,12 @@ class Lock:
 
         Errors are ignored, because the next call tries again. Check ``held`` to see whether the lock is still valid.
         """
-        if self._revision and self._monotonic() - self._tried >= RENEW:
+        if self._revision and self._monotonic() - self._tried >= RENEW_INTERVAL_SECONDS:
             with contextlib.suppress(ClientError):
                 self._claim()
 
     def release(self) -> None:
-        """Release the lock by revoking its leases. If that fails, the lock expires after ``TTL``."""
+        """Release the lock by revoking its leases. If that fails, the lock expires after ``TTL_SECONDS``."""
         for lease in self._leases:
             self._revoke(lease)
         self._leases, self._revision = [], 0
@@ -85,18 +85,20 @@ class Lock:
         Return an empty string on success, otherwise the current holder.
         """
         self._tried = self._monotonic()
-        if not self._leases or self._tried - self._granted >= RENEW:
-            lease = on_any(self._clients, lambda client: client.lease_grant(TTL, timeout=CALL_TIMEOUT_SECONDS))
+        if not self._leases or self._tried - self._granted >= RENEW_INTERVAL_SECONDS:
+            lease = request_from_any(
+                self._clients, lambda client: client.lease_grant(TTL_SECONDS, timeout=CALL_TIMEOUT_SECONDS)
+            )
             self._leases, self._granted = [*self._leases[-1:], lease], self._tried
         for _attempt in range(2):
-            revision = on_any(self._clients, self._write)
+            revision = request_from_any(self._clients, self._write)
             if revision is not None:
                 self._revision, self._kept = revision, self._granted
                 for lease in self._leases[:-1]:
                     self._revoke(lease)
                 del self._leases[:-1]
                 return ""
-            entry = on_any(self._clients, lambda client: client.get(KEY, timeout=CALL_TIMEOUT_SECONDS))
+            entry = request_from_any(self._clients, lambda client: client.get(KEY, timeout=CALL_TIMEOUT_SECONDS))
             if entry is not None and entry.lease not in self._leases and not self._has_expired(entry.mod_revision):
                 self._revision = 0
                 return entry.value.decode("utf-8", "replace")
@@ -105,14 +107,14 @@ class Lock:
         return "an unknown run"
 
     def _has_expired(self, revision: int) -> bool:
-        """Return whether another run's lock has stayed at ``revision`` for ``TTL`` since this run first saw it.
+        """Return whether another run's lock has stayed at ``revision`` for ``TTL_SECONDS`` since this run first saw it.
 
         After that time without a renewal, the other run no longer relies on the lock.
         """
         now = self._monotonic()
         if revision != self._seen[0]:
             self._seen = revision, now
-        return now - self._seen[1] >= TTL
+        return now - self._seen[1] >= TTL_SECONDS
 
     def _write(self, client: Client) -> int | None:
         """Write the lock key unless it has changed. Return the new revision, or ``None`` if the key has changed."""
@@ -123,4 +125,4 @@ class Lock:
     def _revoke(self, lease: int) -> None:
         """Revoke a lease, ignoring errors."""
         with contextlib.suppress(ClientError):
-            on_any(self._clients, lambda client: client.lease_revoke(lease, timeout=CALL_TIMEOUT_SECONDS))
+            request_from_any(self._clients, lambda client: client.lease_revoke(lease, timeout=CALL_TIMEOUT_SECONDS))

@@ -31,11 +31,11 @@ from .._core.errors import (
 )
 from .._core.model import Member
 from .._machine.waiting import Waiting
-from .health import ClusterHealth, MemberHealth, health_of
+from .health import ClusterHealth, MemberHealth, assess_health
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text
 
-CHECK_TIMEOUT = 1.5  # seconds, for one request of a check
+CHECK_TIMEOUT_SECONDS = 1.5  # seconds, for one request of a check
 CALL_TIMEOUT_SECONDS = 5.0  # for one change; after a timeout, another server is tried
 FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 0.1, 0.5
 MAX_CHANGES = 2  # removing the leader takes a leadership transfer and the removal
@@ -87,7 +87,9 @@ def reconcile(
     accepted_changes = 0
     with lock or contextlib.nullcontext():
         while True:
-            result = reconciler.attempt(max(min(call_timeout, waiting.seconds_left(time.monotonic())), CHECK_TIMEOUT))
+            result = reconciler.attempt(
+                max(min(call_timeout, waiting.seconds_left(time.monotonic())), CHECK_TIMEOUT_SECONDS)
+            )
             if isinstance(result, MemberResult):
                 return dataclasses.replace(result, waited=0.0 if obstacle is None else time.monotonic() - obstacle)
             if result is None:
@@ -181,7 +183,7 @@ class _Reconciler:
         :raises Refused: the endpoints belong to different clusters.
         :raises ClientError: the user may not read the list.
         """
-        observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT)
+        observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT_SECONDS)
         members = observed_cluster.members
         if members is None or not observed_cluster.linearizable:
             members = self._read_members(observed_cluster)
@@ -195,7 +197,7 @@ class _Reconciler:
                 f"The endpoints belong to different clusters: {', '.join(sorted(clusters))}.",
                 remedy="Use endpoints of a single cluster.",
             )
-        return health_of(observed_cluster.observed, members), members
+        return assess_health(observed_cluster.observed, members), members
 
     def _read_members(self, observed_cluster: ObservedCluster) -> tuple[Member, ...]:
         """Request the member list again from the healthy endpoints, and return the first list.
@@ -206,11 +208,11 @@ class _Reconciler:
         for endpoint in observed_cluster.observed:
             if endpoint.healthy:
                 try:
-                    return self._cluster.client(endpoint.endpoint).members(timeout=CHECK_TIMEOUT)
+                    return self._cluster.client(endpoint.endpoint).members(timeout=CHECK_TIMEOUT_SECONDS)
                 except (Rejected, Unavailable, Unreachable) as error:
                     problem = error
         if problem is None:
-            problems = " ".join(health_of(*observed_cluster).problems)
+            problems = " ".join(assess_health(*observed_cluster).problems)
             raise _NoMemberList(
                 f"No endpoint could return the member list. {problems}",
                 remedy="Restore the cluster's quorum, and use client URLs of voters as endpoints.",
@@ -226,7 +228,7 @@ class _Reconciler:
             return True
         # With authentication enabled, a learner returns no status, as it accepts no logins.
         try:
-            return self._cluster.client(row.endpoint).server_id(timeout=CHECK_TIMEOUT) == row.id
+            return self._cluster.client(row.endpoint).server_id(timeout=CHECK_TIMEOUT_SECONDS) == row.id
         except ClientError:
             return False
 

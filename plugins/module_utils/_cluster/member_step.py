@@ -17,7 +17,7 @@ from .._core.errors import InvalidInput, Refused
 from .._core.model import Member, fill
 from .._core.version import Version
 from .._module_support.argspec import parse_id
-from .health import ClusterHealth, MemberHealth, successor
+from .health import ClusterHealth, MemberHealth, choose_leader
 from .quorum import gate, quorum
 
 # Older versions record a promotion in only one of etcd's two stores: after an upgrade the voter is a learner again.
@@ -65,7 +65,7 @@ class MemberChange:
 DONE = MemberChange("done")
 
 
-def desired_of(params: t.Mapping[str, t.Any]) -> DesiredMember:
+def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     """Build the desired state from the options of the ``member`` module.
 
     :raises InvalidInput: the ID or a URL is not valid, or both are missing.
@@ -274,7 +274,7 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
     if now.leader is None or now.leader.id != member.id or not member.healthy:
         return MemberChange("remove", member.id)
     try:
-        target = t.cast("MemberHealth", successor(now, away_from=member.id))
+        target = t.cast("MemberHealth", choose_leader(now, away_from=member.id))
     except Refused as error:
         return MemberChange("wait", member.id, reason=error.message, remedy=error.remedy)
     return MemberChange("lead", target.id, server_id=member.id)

@@ -132,7 +132,7 @@ def initial_cluster(members: t.Iterable[tuple[str, t.Sequence[str]]]) -> str:
     return ",".join(f"{name}={url}" for name, urls in members for url in urls)
 
 
-def joined_cluster(members: t.Sequence[Member], new: str, name: str) -> str:
+def initial_cluster_for_join(members: t.Sequence[Member], new: str, name: str) -> str:
     """Return ``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new`` and the name ``name``.
 
     etcd compares only the URLs of the other members, but treats two entries with the same name as one member. Other

@@ -18,18 +18,18 @@ import time
 import typing as t
 
 from .._client.client import Client
-from .._client.cluster import ClusterClient, on_any
+from .._client.cluster import ClusterClient, request_from_any
 from .._core.errors import ClientError, NotFound, Refused, Rejected, Unavailable, Unreachable
 from .._core.model import Member
 from .._machine.waiting import Waiting
-from .health import health_of, obstacles
+from .health import assess_health, switchover_obstacles
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member import CALL_TIMEOUT_SECONDS, REQUESTS
 
 PAUSE_SECONDS = 0.05
 # etcd removes a voter only after enough other voters have been connected for this many seconds. Waiting before the
 # first change avoids spending that time while the two data centers depend on each other.
-SETTLED = 5.0
+MIN_CONNECTED_SECONDS = 5.0
 
 
 class VoteChange(t.NamedTuple):
@@ -101,8 +101,10 @@ class Switchover:
                     problem = error  # the next member list shows whether the change was applied
                     time.sleep(PAUSE_SECONDS)
                 with contextlib.suppress(Rejected, Unavailable, Unreachable):
-                    members = on_any(servers, lambda client: client.members(timeout=CALL_TIMEOUT_SECONDS))
-                    leader = on_any(servers, lambda client: client.status(timeout=CALL_TIMEOUT_SECONDS)).leader_id
+                    members = request_from_any(servers, lambda client: client.members(timeout=CALL_TIMEOUT_SECONDS))
+                    leader = request_from_any(
+                        servers, lambda client: client.status(timeout=CALL_TIMEOUT_SECONDS)
+                    ).leader_id
                 if next_change(members, leader, self.coming, self.leaving) != change:
                     changes.append(str(change))
                 elif change.kind == "lead":
@@ -119,16 +121,16 @@ class Switchover:
         is_settled = False
         while True:
             observed = self.cluster.observe(timeout=CALL_TIMEOUT_SECONDS)
-            now = health_of(*observed)
+            now = assess_health(*observed)
             members = observed.members or ()
             clients = {row.id: self.cluster.client(row.endpoint) for row in now.rows if row.endpoint}
             # Once the leaving members have lost their majority, finish the switchover despite any obstacle.
             voters = {member.id for member in members if not member.is_learner}
             begun = 0 < len(voters) >= 2 * len(voters.intersection(self.leaving))
-            reasons = [] if begun else obstacles(now, self.coming)
+            reasons = [] if begun else switchover_obstacles(now, self.coming)
             reasons = reasons or ([] if observed.linearizable and now.leader else ["no leader can be reached"])
             if not (reasons or begun or dry or is_settled):
-                time.sleep(SETTLED)
+                time.sleep(MIN_CONNECTED_SECONDS)
                 is_settled = True
                 continue
             if not reasons and not dry:
@@ -154,7 +156,9 @@ class Switchover:
         holder = self.lock.take(servers)
         if holder:
             raise Unavailable(f"Another run is updating the cluster: {holder}.")
-        on_any(servers, lambda client: REQUESTS[change.kind](client, change.member.id, timeout=CALL_TIMEOUT_SECONDS))
+        request_from_any(
+            servers, lambda client: REQUESTS[change.kind](client, change.member.id, timeout=CALL_TIMEOUT_SECONDS)
+        )
 
     def _in_order(self, clients: t.Mapping[str, Client], leader: str) -> list[Client]:
         """Return the clients in the order to try: the leader, then the coming members, then the other members."""

@@ -15,15 +15,15 @@ import dataclasses
 import typing as t
 
 from .._client.client import Client
-from .._client.cluster import on_any
+from .._client.cluster import request_from_any
 from .._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
 from .._core.model import Clock, ObservedEndpoint
 from .._core.version import Version
 from .._machine.waiting import Waiting
 from .health import cluster_version, downgrade_target
 
-CHECK_TIMEOUT = 1.5
-PAUSE = 0.2
+CHECK_TIMEOUT_SECONDS = 1.5
+PAUSE_SECONDS = 0.2
 CALL_TIMEOUT_SECONDS = 5.0  # for a call that needs consensus
 
 _BUSY = "downgrade job in progress"
@@ -51,7 +51,9 @@ class VersionChange:
         """
         waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
         while True:
-            observed = [endpoint for endpoint in self.check_endpoints(self.clients, CHECK_TIMEOUT) if endpoint.healthy]
+            observed = [
+                endpoint for endpoint in self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS) if endpoint.healthy
+            ]
             cluster = cluster_version(observed)
             if cluster is None or cluster[:2] >= (desired.major, desired.minor - 1):
                 return
@@ -62,7 +64,7 @@ class VersionChange:
                     f"(waited {self.limit:g} s).",
                     remedy=f"Upgrade every member to {below} first. All must be running, including learners.",
                 )
-            self.clock.sleep(PAUSE)
+            self.clock.sleep(PAUSE_SECONDS)
 
     def prepare_downgrade(self, line: str) -> list[str]:
         """Enable the downgrade to the minor version ``line``, and wait until every member has converted its data.
@@ -76,7 +78,7 @@ class VersionChange:
         waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
         done: list[str] = []
         while True:
-            observed = self.check_endpoints(self.clients, CHECK_TIMEOUT)
+            observed = self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)
             healthy = [client for client, endpoint in zip(self.clients, observed) if endpoint.healthy]
             current = downgrade_target(observed)
             cluster = cluster_version([endpoint for endpoint in observed if endpoint.healthy])
@@ -96,13 +98,15 @@ class VersionChange:
             if waiting.is_over(self.clock.monotonic()):
                 if done and healthy:
                     with contextlib.suppress(ClientError):
-                        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
+                        request_from_any(
+                            healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS)
+                        )
                 raise Refused(
                     f"The cluster is not ready for the downgrade to {line}: {reason} (waited {self.limit:g} s)."
                     + (" The downgrade was cancelled." if done else ""),
                     remedy="Bring all members back, including learners, and run again.",
                 )
-            self.clock.sleep(PAUSE)
+            self.clock.sleep(PAUSE_SECONDS)
 
     def validate(self, line: str) -> None:
         """Check that etcd would accept a downgrade to the minor version ``line``, without changing anything.
@@ -112,10 +116,12 @@ class VersionChange:
         :raises Refused: etcd rejects the downgrade.
         :raises ClientError: no member has answered.
         """
-        if downgrade_target(self.check_endpoints(self.clients, CHECK_TIMEOUT)):
+        if downgrade_target(self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)):
             return
         try:
-            on_any(self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))
+            request_from_any(
+                self.clients, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS)
+            )
         except Rejected as error:
             raise _refused(line, error) from error
 
@@ -124,11 +130,11 @@ class VersionChange:
 
         :raises ClientError: no member accepted the call.
         """
-        observed = self.check_endpoints(self.clients, CHECK_TIMEOUT)
+        observed = self.check_endpoints(self.clients, CHECK_TIMEOUT_SECONDS)
         if not downgrade_target(observed):
             return []
         healthy = [client for client, endpoint in zip(self.clients, observed) if endpoint.healthy] or list(self.clients)
-        on_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
+        request_from_any(healthy, lambda client: client.downgrade("CANCEL", timeout=CALL_TIMEOUT_SECONDS))
         return ["cancel the downgrade"]
 
     def _enable(self, healthy: t.Sequence[Client], line: str, done: list[str]) -> str:
@@ -137,8 +143,8 @@ class VersionChange:
         :raises Refused: etcd rejects the downgrade, for a reason other than a downgrade in progress.
         """
         try:
-            on_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))
-            on_any(healthy, lambda client: client.downgrade("ENABLE", line, timeout=CALL_TIMEOUT_SECONDS))
+            request_from_any(healthy, lambda client: client.downgrade("VALIDATE", line, timeout=CALL_TIMEOUT_SECONDS))
+            request_from_any(healthy, lambda client: client.downgrade("ENABLE", line, timeout=CALL_TIMEOUT_SECONDS))
         except Rejected as error:
             if _BUSY not in error.message:
                 raise _refused(line, error) from error

@@ -24,7 +24,7 @@ _TOKEN = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,127}\Z")
 
 
 @functools.lru_cache(maxsize=1024)
-def ip_of(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+def parse_ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     """Parse an IP address, and return ``None`` if the string is not a valid address.
 
     An address with a zone, such as ``fe80::1%eth0``, also returns ``None``, because it is valid only on its own
@@ -43,7 +43,7 @@ def is_host_name(text: str) -> bool:
 
 def is_host(text: str) -> bool:
     """Return whether the string is a valid host name or IP address."""
-    return ip_of(text) is not None or is_host_name(text)
+    return parse_ip(text) is not None or is_host_name(text)
 
 
 def certificate_name(text: str) -> str:
@@ -52,7 +52,7 @@ def certificate_name(text: str) -> str:
     Internationalized names are converted to ASCII (IDNA), and a trailing dot is removed. A name may start with the
     wildcard ``*.``.
     """
-    ip = ip_of(text)
+    ip = parse_ip(text)
     if ip is not None:
         return str(ip)
     wildcard, name = ("*.", text[2:]) if text.startswith("*.") else ("", text)
@@ -81,20 +81,20 @@ def bracketed(host: str) -> str:
 
 def is_loopback(host: str) -> bool:
     """Return whether a name or address always refers to the local machine."""
-    ip = ip_of(host)
+    ip = parse_ip(host)
     if ip is None:
         return _LOOPBACK.fullmatch(host.lower().rstrip(".")) is not None
     return (getattr(ip, "ipv4_mapped", None) or ip).is_loopback
 
 
-def unreachable(host: str, *, alone: bool = False) -> str:
+def unreachable_reason(host: str, *, alone: bool = False) -> str:
     """Return a sentence that says why other members cannot reach this name or address, or an empty string.
 
     Only the string is examined: nothing is resolved or contacted.
 
     :param alone: all members are on the same machine, so a loopback address is acceptable.
     """
-    ip = ip_of(host)
+    ip = parse_ip(host)
     if ip is None and not is_host_name(host):
         in_ascii = certificate_name(host)
         remedy = f"In DNS this name is {in_ascii}." if in_ascii and "*" not in host else ""
@@ -106,13 +106,13 @@ def unreachable(host: str, *, alone: bool = False) -> str:
     return ""
 
 
-def meet(host: str, another: str) -> bool:
+def addresses_overlap(host: str, another: str) -> bool:
     """Return whether two listen addresses overlap, so that two servers cannot use the same port on them.
 
     Addresses overlap if they are equal, or if a wildcard address such as ``0.0.0.0`` includes the other address.
     """
     first, second = (
-        ip_of("127.0.0.1" if ip_of(address) is None and is_loopback(address) else address)
+        parse_ip("127.0.0.1" if parse_ip(address) is None and is_loopback(address) else address)
         for address in (host, another)
     )
     if first is None or second is None:
@@ -124,7 +124,7 @@ def meet(host: str, another: str) -> bool:
     )
 
 
-def host_of(url: str) -> str:
+def url_host(url: str) -> str:
     """Return the host of a URL, or an empty string if the URL is invalid. The scheme may be missing.
 
     For a scheme other than http and https, such as a Unix socket, return the whole URL without credentials.
@@ -132,7 +132,7 @@ def host_of(url: str) -> str:
     url = url.strip()
     try:
         parts = urlsplit(url if "://" in url else f"http://{url}")
-        return (parts.hostname or "") if parts.scheme in ("http", "https") else shown(url)
+        return (parts.hostname or "") if parts.scheme in ("http", "https") else without_credentials(url)
     except ValueError:
         return ""
 
@@ -168,24 +168,24 @@ def check_url(url: str) -> str:
     parts = http_parts(url)
     if parts is None or not parts.path.strip("/") or parts.query or parts.fragment or "@" in parts.netloc or " " in url:
         raise InvalidInput(
-            f"{shown(url)!r} is not a valid URL of a discovery service or token.",
+            f"{without_credentials(url)!r} is not a valid URL of a discovery service or token.",
             remedy="Use http://HOST:PORT for a discovery service, or http://HOST:PORT/PATH/TOKEN for a token.",
         )
     return url
 
 
-def shown(url: str) -> str:
+def without_credentials(url: str) -> str:
     """Return a URL without its user name and password, even if the URL is invalid."""
-    head, _user, rest = _parted(url)
+    head, _user, rest = _split_credentials(url)
     return head + rest
 
 
-def password_of(url: str) -> str:
+def url_password(url: str) -> str:
     """Return the password in a URL without decoding it, or an empty string if the URL has no password."""
-    return _parted(url)[1].partition(":")[2]
+    return _split_credentials(url)[1].partition(":")[2]
 
 
-def _parted(url: str) -> tuple[str, str, str]:
+def _split_credentials(url: str) -> tuple[str, str, str]:
     """Split a URL into ``SCHEME://``, ``USER:PASSWORD`` and the rest. A missing part is an empty string.
 
     A password that is not percent-encoded may contain ``/``, ``?`` or ``#``, so the password extends to the last ``@``.

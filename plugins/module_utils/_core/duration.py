@@ -17,7 +17,7 @@ _COMPACT_FORMATS = {8: "%Y%m%d", 12: "%Y%m%d%H%M", 14: "%Y%m%d%H%M%S"}
 _SECONDS_PER_UNIT = {"m": 60, "h": 3600, "d": 86400, "w": 7 * 86400}
 
 
-def seconds_of(text: str) -> int:
+def parse_duration(text: str) -> int:
     """Convert a duration such as ``90m``, ``12h``, ``7d`` or ``2w`` to seconds.
 
     :raises ValueError: the duration is not a positive whole number followed by one of these four units.
@@ -36,7 +36,7 @@ def duration_text(seconds: float) -> str:
     return f"{seconds:.0f} s"
 
 
-def moment_of(text: str) -> float | None:
+def parse_time_or_none(text: str) -> float | None:
     """Convert a date and time such as ``2026-12-21 14:05`` to Unix time. Return ``None`` for any other format.
 
     A time without a time zone is local time.
@@ -67,7 +67,7 @@ def moment_of(text: str) -> float | None:
     return moment
 
 
-def moment_option(moment: float) -> str:
+def time_option_text(moment: float) -> str:
     """Format a Unix time in ISO 8601 with milliseconds, as the value of the option ``moment``.
 
     The result is in local time, or in UTC if a daylight saving change makes the local time ambiguous.
@@ -84,18 +84,18 @@ def utc_text(moment: float) -> str:
     return f"{dt.datetime.fromtimestamp(moment, dt.timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
 
 
-def epoch_of(text: str) -> float:
+def parse_time(text: str) -> float:
     """Convert a date and time such as ``2026-12-21 14:05`` to Unix time. Without a time zone, it is local time.
 
     :raises ValueError: the string has another format, or the time is impossible or ambiguous.
     """
-    moment = moment_of(text)
+    moment = parse_time_or_none(text)
     if moment is None:
         raise ValueError(f"{text!r} is not a time such as 2026-12-21 14:05")
     return moment
 
 
-def moment_before(text: str, now: float) -> float:
+def parse_point_in_time(text: str, now: float) -> float:
     """Convert a point in time to Unix time.
 
     The string is a date and time, a Unix time, or a duration such as ``2h``, which means two hours before ``now``.
@@ -106,7 +106,7 @@ def moment_before(text: str, now: float) -> float:
         return float(text)
     if re.fullmatch(r"\d+\.?\d*", text):
         raise ValueError(f"{text} has no unit. {_suggest_format(text)}")
-    return now - seconds_of(text) if re.fullmatch(r"\d+\w", text) else epoch_of(text)
+    return now - parse_duration(text) if re.fullmatch(r"\d+\w", text) else parse_time(text)
 
 
 def _suggest_format(digits: str) -> str:
@@ -116,7 +116,7 @@ def _suggest_format(digits: str) -> str:
     return f"Write {digits}h if these are hours" if digits.isdigit() else "Write a whole number of minutes, such as 90m"
 
 
-def moment_text(moment: float) -> str:
+def time_text(moment: float) -> str:
     """Format a Unix time in local time, followed by UTC in parentheses. If the local zone is UTC, show only UTC."""
     utc = dt.datetime.fromtimestamp(moment, dt.timezone.utc)
     local = utc.astimezone()
@@ -124,7 +124,7 @@ def moment_text(moment: float) -> str:
     return in_utc if not local.utcoffset() else f"{local:%Y-%m-%d %H:%M:%S %Z} ({in_utc})"
 
 
-def time_of(text: str, key: str) -> float | None:
+def find_json_time(text: str, key: str) -> float | None:
     """Return the first timestamp under ``key`` in etcd's JSON output as Unix time, or ``None`` if there is none."""
     match = re.search(rf'"{key}":"(\d{{4}}-[^"]+)"', text)
-    return moment_of(match[1]) if match is not None else None
+    return parse_time_or_none(match[1]) if match is not None else None

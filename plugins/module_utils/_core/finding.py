@@ -14,16 +14,16 @@ import typing as t
 
 # The thresholds come from https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning. The clock difference is
 # the value at which etcd itself logs a warning. The alerts and the dashboard in playbooks/files use the same values.
-LOG_WRITE = 0.01  # the 99th percentile of WAL writes, in seconds
-DATABASE_COMMIT = 0.025  # the 99th percentile of database commits, in seconds
-ROUND_TRIP = 0.1  # seconds, the default of heartbeat-interval
-LEADER_CHANGES = 3  # per hour
-LAG = 100  # raft entries behind an earlier reading of the leader
-CLOCK_DIFFERENCE = 1.0  # seconds
-HISTORY = 100_000  # revisions
-OPEN_FILES = 0.8  # fraction of the limit
-MEMORY = 0.9  # fraction of the limit
-WAITING = 0.5  # fraction of etcd's runnable time that it spends waiting for a CPU
+MAX_WAL_WRITE_SECONDS = 0.01  # the 99th percentile of WAL writes, in seconds
+MAX_COMMIT_SECONDS = 0.025  # the 99th percentile of database commits, in seconds
+MAX_ROUND_TRIP_SECONDS = 0.1  # seconds, the default of heartbeat-interval
+LEADER_CHANGES_PER_HOUR = 3  # per hour
+MAX_LAG_ENTRIES = 100  # raft entries behind an earlier reading of the leader
+MAX_CLOCK_DIFFERENCE_SECONDS = 1.0  # seconds
+MAX_HISTORY_REVISIONS = 100_000  # revisions
+MAX_OPEN_FILES_SHARE = 0.8  # fraction of the limit
+MAX_MEMORY_SHARE = 0.9  # fraction of the limit
+MAX_CPU_WAIT_SHARE = 0.5  # fraction of etcd's runnable time that it spends waiting for a CPU
 
 _IGNORED_CPU_WAIT_SECONDS = 0.1  # of waiting for a CPU that are always acceptable
 # Write latencies include the time spent waiting for a CPU, so their limits rise by this factor if CPUs are busy.
@@ -95,7 +95,7 @@ def finding(code: str, subject: str, evidence: str) -> Finding:
     return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
 
 
-def waiting_share(ran: float, waited: float) -> float:
+def cpu_wait_share(ran: float, waited: float) -> float:
     """Return the fraction of its runnable time that a process has spent waiting for a CPU.
 
     ``ran`` and ``waited`` are in seconds. A wait of up to 0.1 seconds returns 0.
@@ -103,15 +103,15 @@ def waiting_share(ran: float, waited: float) -> float:
     return waited / (waited + ran) if waited > _IGNORED_CPU_WAIT_SECONDS else 0.0
 
 
-def longest_write(limit: float, share: float) -> float:
+def write_latency_limit(limit: float, share: float) -> float:
     """Return the latency limit for disk writes, which is five times ``limit`` if the process is starved of CPU.
 
     :param share: the fraction of its runnable time that the process has spent waiting for a CPU.
     """
-    return limit * (_CPU_STARVATION_FACTOR if share > WAITING else 1)
+    return limit * (_CPU_STARVATION_FACTOR if share > MAX_CPU_WAIT_SHARE else 1)
 
 
-def slow_writes(count: float, writes: str, seconds: float, limit: float) -> str:
+def slow_writes_text(count: float, writes: str, seconds: float, limit: float) -> str:
     """Return a clause that compares the latency of disk writes with its limit, as evidence of a slow disk.
 
     ``count`` is the number of writes, ``writes`` names their kind, and ``seconds`` is the 99th percentile.

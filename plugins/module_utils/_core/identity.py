@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 from .address import is_loopback
 
 # The cluster ID of every etcd server that was started with the default settings.
-_UNCONFIGURED = "cdf818194e3a8c32"
+_DEFAULT_CLUSTER_ID = "cdf818194e3a8c32"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,7 +53,7 @@ class Identity:
         return None if not comparable or not set(self.members).isdisjoint(other.members) else False
 
 
-def own_among(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
+def matching_identities(cluster: Identity, kept: t.Iterable[Identity]) -> list[Identity]:
     """Return the identities under which the backups of ``cluster`` may be stored.
 
     ``kept`` are the identities of all stored backups. Identities of the same cluster are merged first. If ``cluster``
@@ -83,7 +83,7 @@ def _merge(parts: t.Sequence[Identity]) -> Identity:
 
 def known_ids(ids: t.Iterable[str]) -> t.Tuple[str, ...]:
     """Return the cluster IDs without duplicates, empty strings and the ID that all unconfigured servers share."""
-    return tuple(cluster_id for cluster_id in dict.fromkeys(ids) if cluster_id not in ("", _UNCONFIGURED))
+    return tuple(cluster_id for cluster_id in dict.fromkeys(ids) if cluster_id not in ("", _DEFAULT_CLUSTER_ID))
 
 
 def peer_addresses(urls: t.Iterable[str]) -> t.Tuple[str, ...]:

@@ -96,7 +96,7 @@ class Status:
     downgrade: str = ""
 
 
-def leader_of(statuses: t.Iterable[Status]) -> str:
+def reported_leader_id(statuses: t.Iterable[Status]) -> str:
     """Return the leader's ID as reported at the highest raft term, or an empty string if no server has a leader.
 
     The term matters because some servers still report the previous leader after an election.
@@ -228,7 +228,7 @@ class ObservedRelease:
 
 
 @dataclasses.dataclass(frozen=True)
-class Keeper:
+class Supervisor:
     """The supervisor of an unmanaged server that runs in a container or is embedded in another program."""
 
     kind: str
@@ -255,7 +255,7 @@ class ObservedService:
     restarts: int = 0
     defined: float = 0.0
     drop_ins: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
-    keeper: t.Optional[Keeper] = None
+    keeper: t.Optional[Supervisor] = None
     away: float = 0.0
     queued: bool = False
     queued_behind: t.Tuple[str, ...] = ()
@@ -304,7 +304,7 @@ class ObservedProcess:
     arguments: t.Tuple[str, ...] = ()
     proxy: str = ""
     outdated: t.Tuple[str, ...] = ()
-    keeper: t.Optional[Keeper] = None
+    keeper: t.Optional[Supervisor] = None
     surroundings: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
     package: str = ""
 
@@ -560,10 +560,10 @@ class ObservedHost:
     @property
     def version(self) -> t.Optional[Version]:
         """The etcd version that is running, or that would start. ``None`` if the version is unknown."""
-        return version_of(self.local, self.process, self.files, self.releases)
+        return server_version(self.local, self.process, self.files, self.releases)
 
 
-def version_of(
+def server_version(
     local: t.Optional[ObservedEndpoint],
     process: t.Optional[ObservedProcess],
     files: ObservedFiles,
@@ -654,7 +654,7 @@ Instance = t.TypeVar("Instance")
 _UNIONS = (t.Union, getattr(types, "UnionType", t.Union))  # X | None has its own type since Python 3.10
 
 
-def hides(text: str) -> bool:
+def is_masked(text: str) -> bool:
     """Return whether the string contains one of the masks with which Ansible replaces ``no_log`` values."""
     return "********" in text or "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER" in text
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from .address import password_of
+from .address import url_password
 
 _MASK = "********"
 
 
 def without_password(url: str) -> str:
     """Return the URL with a mask instead of its password."""
-    password = password_of(url)
+    password = url_password(url)
     return url.replace(f":{password}@", f":{_MASK}@", 1) if password else url
 
 
@@ -24,12 +24,12 @@ def with_password(url: str, known_urls: t.Iterable[object]) -> str:
 
     The paths may differ, because they may contain the version.
     """
-    if password_of(url) != _MASK:
+    if url_password(url) != _MASK:
         return url
     known = list(map(str, known_urls))
     matching = [other for other in known if without_password(other) == url]
     matching += [other for other in known if _origin(without_password(other)) == _origin(url)]
-    return url.replace(f":{_MASK}@", f":{password_of(matching[0])}@", 1) if matching else url
+    return url.replace(f":{_MASK}@", f":{url_password(matching[0])}@", 1) if matching else url
 
 
 def _origin(masked_url: str) -> tuple[str, str]:

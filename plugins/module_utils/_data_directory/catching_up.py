@@ -18,7 +18,7 @@ import typing as t
 from .._core.errors import DataError
 from .._core.model import ObservedData, ObservedEndpoint
 from .._machine.files import list_directory
-from .._machine.progress import io_counters, processor_time, processor_times
+from .._machine.progress import cpu_seconds, cpu_times, io_counters
 from .wal import frames, last_entry, segments
 from .wal_record import STATE, fields, message, number
 
@@ -49,9 +49,9 @@ def usage_of(pid: int) -> Usage:
     with contextlib.suppress(OSError):
         counters = io_counters(pid)
         disk_bytes = counters["read_bytes"] + counters["write_bytes"]
-    times = processor_times(pid)
+    times = cpu_times(pid)
     with contextlib.suppress(OSError):  # the times of threads are missing on kernels without scheduler statistics
-        times = times._replace(ran=processor_time(pid))
+        times = times._replace(ran=cpu_seconds(pid))
     return Usage(times.ran, times.waited, disk_bytes)
 
 

@@ -19,12 +19,12 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import ObservedData
-from .._machine.files import changing, names_in, remove_whole, sync, write_whole
+from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
-from .._machine.service_user import refuse_foreign_link
+from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
 from .fence_record import read_record
-from .restore_note import RESTORED, restored
+from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, identity, last_entry, loadable_snapshots, segments, segments_after
 from .wal_record import Fields, fields, message, number
 from .wal_tail import V2_REQUEST, is_whole_raft_snapshot
@@ -49,7 +49,7 @@ def newest_snapshot(path: str, wal: str) -> tuple[int, str]:
     :param wal: the WAL directory.
     """
     directory = os.path.join(path, "member", "snap")
-    for name in reversed(names_in(directory)):
+    for name in reversed(list_directory_strict(directory)):
         match = _RAFT_SNAPSHOT_NAME.match(name)
         if match:
             term, index = (int(part, 16) for part in match.groups())
@@ -110,16 +110,16 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
     if not promotions:
         return 0
     try:
-        learners = {one for one, member in members_in(path).items() if member.get("isLearner")}
+        learners = {one for one, member in read_members(path).items() if member.get("isLearner")}
     except (DataError, IndexError, ValueError, struct.error):  # a running server is writing to the database
         learners = set(promotions)
     return max((index for member_id, index in promotions.items() if member_id in learners), default=0)
 
 
-def members_in(path: str) -> dict[str, dict[str, t.Any]]:
+def read_members(path: str) -> dict[str, dict[str, t.Any]]:
     """Return etcd's JSON record of each member by member ID, from the database in the data directory ``path``."""
     database_path = os.path.join(path, "member", "snap", "db")
-    with changing(database_path, "read", DataError):
+    with reporting_os_errors(database_path, "read", DataError):
         os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
     with contextlib.closing(Database(database_path)) as database:
         return {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
@@ -134,7 +134,7 @@ def known_members(path: str) -> dict[str, str]:
     # the database is missing or changing
     with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):
         members.update(
-            {member["name"]: member["peerURLs"][0] for member in members_in(path).values() if "name" in member}
+            {member["name"]: member["peerURLs"][0] for member in read_members(path).values() if "name" in member}
         )
     return members
 
@@ -181,7 +181,7 @@ _DAMAGE_PATTERNS = (
 _DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
 
 
-def damage(lines: t.Iterable[str]) -> str:
+def find_damage_message(lines: t.Iterable[str]) -> str:
     """Return the last error text in the log lines that indicates damaged or outdated data, or an empty string."""
     matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
     return matches[-1].group() if matches else ""
@@ -214,7 +214,7 @@ def observe(
         return ObservedData(path=path, wal_path=wal, state="initialised", problem=_unreadable_message(error))
     if state != "initialised":
         return ObservedData(path=path, wal_path=wal, state=state)
-    noted = restored(path)
+    noted = read_restore_note(path)
     former_ids = noted.former_ids or _previous_cluster_ids(path, noted.time)
     data = ObservedData(path, wal, state, restored=noted.time, former_ids=former_ids, former_end=tuple(noted.end))
     try:
@@ -238,7 +238,7 @@ def observe(
     return data
 
 
-def is_held(path: str) -> bool:
+def is_database_locked(path: str) -> bool:
     """Return whether a process holds the lock on the database in a data directory, as a running etcd does."""
     try:
         with open(os.path.join(path, "member", "snap", "db"), "rb", opener=open_pinned) as database:
@@ -258,10 +258,10 @@ def move_aside(path: str, *, now: float) -> str | None:
     """
     stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
-    with changing(path, "moved aside", DataError):
+    with reporting_os_errors(path, "moved aside", DataError):
         if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
             return None
-        refuse_foreign_link(path)
+        refuse_non_root_link(path)
         parent_path, name = os.path.split(path)
         if not os.path.islink(path) and not os.path.ismount(path):
             target = _unused_path(f"{path}{_ASIDE}{stamp}")
@@ -288,7 +288,7 @@ def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) ->
             os.rename(os.path.join(source, name), os.path.join(target, name))
 
 
-def beside(path: str) -> str:
+def staging_path(path: str) -> str:
     """Return the path of the staging directory in which a restore prepares the new content of ``path``.
 
     The staging directory is on the same file system, so that a rename moves the data into place. It is next to
@@ -300,7 +300,7 @@ def beside(path: str) -> str:
     return f"{path}{_ASIDE}{_STAGING_SUFFIX}"
 
 
-def is_prepared(path: str) -> bool:
+def is_staging_path(path: str) -> bool:
     """Return whether ``path`` is named like the staging directory in which a restore prepares new data."""
     return path.endswith(f"{_ASIDE}{_STAGING_SUFFIX}")
 
@@ -310,13 +310,13 @@ def move_in(path: str) -> None:
 
     :raises DataError: the data cannot be moved.
     """
-    prepared = beside(path)
+    prepared = staging_path(path)
     parent_path, name = os.path.split(path.rstrip("/"))
-    with changing(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
+    with reporting_os_errors(prepared, f"moved to {path}", DataError), pinned_directory(parent_path) as parent:
         if os.path.dirname(prepared) != path.rstrip("/"):
             os.rename(os.path.join(parent, os.path.basename(prepared)), os.path.join(parent, name))
         else:
-            _move_entries(names_in(prepared), prepared, path)
+            _move_entries(list_directory_strict(prepared), prepared, path)
             with pinned_directory(path) as directory:
                 os.rmdir(os.path.join(directory, os.path.basename(prepared)))
         sync(parent)
@@ -332,7 +332,7 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
     """
     text = "\n".join([f"{time.time():.0f}", *former_ids, json.dumps(more)])
     with pinned_directory(path) as directory:
-        write_whole(os.path.join(directory, RESTORED), text, 0o600)
+        write_atomically(os.path.join(directory, RESTORE_NOTE_FILE), text, 0o600)
 
 
 def _previous_cluster_ids(path: str, restored_at: int) -> tuple[str, ...]:
@@ -344,10 +344,10 @@ def _previous_cluster_ids(path: str, restored_at: int) -> tuple[str, ...]:
     since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
         directory, beginning = os.path.split(prefix)
-        stamped = [name for name in names_in(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
+        stamped = [name for name in list_directory_strict(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
         for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
             with contextlib.suppress(DataError, OSError):
-                at, ids, *_rest = restored(former)
+                at, ids, *_rest = read_restore_note(former)
                 return (identity(os.path.join(former, "member", "wal"))[1], *(ids or _previous_cluster_ids(path, at)))
     return ()
 
@@ -355,7 +355,7 @@ def _previous_cluster_ids(path: str, restored_at: int) -> tuple[str, ...]:
 def _classify_directory(path: str, wal: str) -> str:
     """Classify a data directory as ``initialised`` (it has a WAL file), ``absent``, ``empty`` or ``incomplete``."""
     # etcd uses the same criterion.
-    if any(name.endswith(".wal") for name in names_in(wal)):
+    if any(name.endswith(".wal") for name in list_directory_strict(wal)):
         return "initialised"
     try:
         os.lstat(path)
@@ -368,7 +368,7 @@ def _classify_directory(path: str, wal: str) -> str:
 
 def _list_content(path: str) -> list[str]:
     """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
-    return [name for name in names_in(path) if name != "lost+found" and not name.startswith(_ASIDE)]
+    return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(_ASIDE)]
 
 
 def delete(path: str) -> None:
@@ -382,14 +382,14 @@ def delete(path: str) -> None:
     path = path.rstrip("/") or "/"
     if not os.path.lexists(path):
         return
-    with changing(path, "deleted", DataError):
-        refuse_foreign_link(path)
+    with reporting_os_errors(path, "deleted", DataError):
+        refuse_non_root_link(path)
         keeps_directory = os.path.islink(path) or os.path.ismount(path)
         if keeps_directory and not os.path.isdir(path):
             return
         with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:
             for name in _list_content(directory) if keeps_directory else [os.path.basename(path)]:
-                remove_whole(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
+                remove_path(os.path.join(directory, name))  # shutil.rmtree follows no link, even in a race
 
 
 def _unused_path(path: str) -> str:

@@ -18,10 +18,10 @@ import re
 
 from .._core.lineage import CLUSTER_ID
 from .._core.model import FenceRecord, decode, encode
-from .._machine.files import write_whole
+from .._machine.files import write_atomically
 from .._machine.owner_files import read_file
 from .._machine.pinned_paths import pinned_directory
-from .restore_note import restored
+from .restore_note import read_restore_note
 
 FILE_NAME = "fencing.json"
 _MAX_FILE_BYTES = 1 << 20
@@ -35,7 +35,7 @@ def read_record(data_dir: str) -> FenceRecord:
 
     The service user can write both files, so invalid entries are dropped.
     """
-    note = restored(data_dir)
+    note = read_restore_note(data_dir)
     record = FenceRecord(dict(note.members), note.former_ids)
     with contextlib.suppress(OSError, ValueError, TypeError, AttributeError, RecursionError):
         record = decode(FenceRecord, json.loads(read_file(os.path.join(data_dir, FILE_NAME), _MAX_FILE_BYTES)))
@@ -51,4 +51,4 @@ def write_record(data_dir: str, record: FenceRecord) -> None:
     :raises OSError: the file cannot be written.
     """
     with pinned_directory(data_dir) as directory:
-        write_whole(os.path.join(directory, FILE_NAME), json.dumps(encode(record)), 0o644)
+        write_atomically(os.path.join(directory, FILE_NAME), json.dumps(encode(record)), 0o644)

@@ -14,12 +14,12 @@ import typing as t
 
 from .._machine.owner_files import read_file
 
-RESTORED = "restored"  # the name of the file
+RESTORE_NOTE_FILE = "restored"  # the name of the file
 _MAX_NOTE_BYTES = 1 << 20
 _ID = re.compile(r"\w+", re.ASCII)
 
 
-class Restored(t.NamedTuple):
+class RestoreNote(t.NamedTuple):
     """The content of a restore note. Early releases wrote only ``time``.
 
     * ``time``: when the data was restored, in seconds since the epoch; 0 if it was not restored.
@@ -34,17 +34,17 @@ class Restored(t.NamedTuple):
     members: t.Mapping[str, str] = {}
 
 
-def restored(data_dir: str) -> Restored:
+def read_restore_note(data_dir: str) -> RestoreNote:
     """Read the restore note in a data directory. Return an empty note if the file is missing or not valid.
 
     The content is validated because the service user can write the note, and its IDs become part of file names and of
     restic tags.
     """
     with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
-        moment, *ids = read_file(os.path.join(data_dir, RESTORED), _MAX_NOTE_BYTES).decode().splitlines()
+        moment, *ids = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()
         more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
-        note = Restored(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
+        note = RestoreNote(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
         has_end = [type(number) for number in note.end] == [int, int]
         if has_end and isinstance(note.members, dict) and all(isinstance(url, str) for url in note.members.values()):
             return note
-    return Restored()
+    return RestoreNote()

@@ -92,7 +92,7 @@ def _decode_key_value(data: bytes) -> tuple[bytes, int, int, int, int]:
     return key, version, lease, start, size
 
 
-def by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
+def sort_by_key(unsorted: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
     """Yield the revisions sorted by key. Temporary files keep the memory use bounded for any number of revisions."""
     remaining = map(tuple, unsorted)  # Python sorts and writes plain tuples much faster
     with contextlib.ExitStack() as stack:
@@ -115,7 +115,7 @@ def _read_blocks(file: t.IO[bytes], sizes: t.Iterable[int]) -> t.Iterator[tuple[
         yield from marshal.loads(file.read(size))  # noqa: S302 - written above
 
 
-def newest(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
+def latest_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyRevision]:
     """Yield the last revision of each key, and omit deleted keys. The input must be sorted by key."""
     for _key, of_key in itertools.groupby(sorted_revisions, key=lambda revision: revision.key):
         last = max(of_key)

@@ -19,7 +19,7 @@ import struct
 import typing as t
 
 from .._core.errors import DataError
-from .._machine.files import names_in
+from .._machine.files import list_directory_strict
 from .._machine.pinned_paths import open_pinned
 from .wal_record import (
     CHECKSUM,
@@ -30,7 +30,7 @@ from .wal_record import (
     Fields,
     crc32c,
     decode_frame_length,
-    encoded,
+    encode_message,
     fast_crc32c,
     fields,
     frame,
@@ -48,7 +48,7 @@ _TYPE_OFFSET = 9  # the record type follows the 8 bytes of the frame length and 
 
 def segments(wal: str) -> list[str]:
     """Return the paths of the WAL files in the directory ``wal`` in order, or an empty list if there are none."""
-    return [os.path.join(wal, name) for name in names_in(wal) if name.endswith(".wal")]
+    return [os.path.join(wal, name) for name in list_directory_strict(wal) if name.endswith(".wal")]
 
 
 def segments_after(wal: str, index: int) -> list[str]:
@@ -113,7 +113,7 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     return {(term, at) for term, at in recorded if at <= committed}
 
 
-def complete(wal: str) -> int:
+def commit_all_entries(wal: str) -> int:
     """Mark all entries of a copied WAL as committed, and append an empty entry. Return the index before that entry.
 
     Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
@@ -122,12 +122,12 @@ def complete(wal: str) -> int:
     :raises DataError: the WAL has no readable entries.
     """
     path = segments(wal)[-1]
-    end, checksum, state = _end_of(path)
+    end, checksum, state = _find_valid_end(path)
     term, index = last_entry(wal, end)
     if not state and not index:
         raise DataError(f"{path} has no entries.")
-    empty = encoded({1: 0, 2: term, 3: index + 1})
-    data = encoded({1: number(state.get(1)), 2: number(state.get(2)), 3: max(index + 1, number(state.get(3)))})
+    empty = encode_message({1: 0, 2: term, 3: index + 1})
+    data = encode_message({1: number(state.get(1)), 2: number(state.get(2)), 3: max(index + 1, number(state.get(3)))})
     with open(path, "r+b", opener=open_pinned) as stream:
         stream.seek(end)
         stream.write(frame(ENTRY, empty, checksum) + frame(STATE, data, crc32c(empty, checksum)))
@@ -135,7 +135,7 @@ def complete(wal: str) -> int:
     return index
 
 
-def _end_of(path: str) -> tuple[int, int, Fields]:
+def _find_valid_end(path: str) -> tuple[int, int, Fields]:
     """Return the offset at which the valid records of a WAL file end, the checksum there, and the last raft hard state.
 
     Only the last part of the file can be incomplete, so checksums are only verified there.

@@ -35,13 +35,13 @@ def frame(kind: int, data: bytes, before: int) -> bytes:
     A ``CHECKSUM`` record has no data, and repeats the checksum ``before``.
     """
     checksum = before if kind == CHECKSUM else crc32c(data, before)
-    record = encoded({1: kind, 2: checksum, 3: data} if data else {1: kind, 2: checksum})
+    record = encode_message({1: kind, 2: checksum, 3: data} if data else {1: kind, 2: checksum})
     padding = -len(record) % 8
     length = len(record) | ((0x80 | padding) << 56 if padding else 0)
     return length.to_bytes(8, "little") + record + bytes(padding)
 
 
-def encoded(message: t.Mapping[int, int | bytes]) -> bytes:
+def encode_message(message: t.Mapping[int, int | bytes]) -> bytes:
     """Encode a protobuf message from its varints and byte strings by field number."""
     parts = []
     for field, value in message.items():
@@ -58,7 +58,7 @@ def filler_frame(before: int, after: int) -> bytes:
     The filler joins two parts of a WAL whose original records in between were removed. It holds an entry without an
     index, which etcd skips. The last four bytes of the entry are computed to produce the checksum ``after``.
     """
-    text = encoded({1: 0, 2: 0, 3: 0, 4: bytes(4)})[:-4]
+    text = encode_message({1: 0, 2: 0, 3: 0, 4: bytes(4)})[:-4]
     state = after ^ 0xFFFFFFFF
     for _byte in range(4):
         index = _reverse_crc_table()[state >> 24]

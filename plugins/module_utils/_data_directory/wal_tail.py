@@ -26,7 +26,7 @@ from .wal_record import (
     Fields,
     crc32c,
     decode_frame_length,
-    encoded,
+    encode_message,
     fast_crc32c,
     fields,
     filler_frame,
@@ -110,7 +110,7 @@ def is_whole_raft_snapshot(data: bytes) -> bool:
     return 2 in snapshot and fast_crc32c(message(snapshot, 2), 0) == number(snapshot.get(1))
 
 
-def beginning(log: str, index: int) -> tuple[Position, bytes]:
+def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
     """Return the position at the start of the WAL file that holds the entry after ``index``, and the WAL's metadata.
 
     :raises Gap: the WAL does not reach back to that entry, or the file does not begin like a WAL file.
@@ -236,7 +236,9 @@ def adapt_for_replay(
             entry = fields(message(fields(records[frame.start + 8 : frame.end]), 3))
         is_former = has_former and not entry.get(1) and 2 in fields(message(entry, 4))
         if is_former or frame.kind == METADATA or (entry and keeps and not keeps(entry)):
-            empty = encoded({1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))})  # etcd skips it if the index is 0
+            empty = encode_message(
+                {1: 0, 2: number(entry.get(2)), 3: number(entry.get(3))}
+            )  # etcd skips it if the index is 0
             parts += [records[begin : frame.start], record(ENTRY, empty, before)]
             parts.append(filler_frame(crc32c(empty, before), frame.checksum))
             begin = frame.end

@@ -19,7 +19,7 @@ import typing as t
 from .._core.errors import ServiceError
 from .._core.image_name import ImageName
 from .._core.model import RunCommand
-from .._core.settings.container_mappings import labels_of
+from .._core.settings.container_mappings import container_labels
 from .._machine.trust import privilege_drop_for
 
 ENGINES = ("docker", "podman")
@@ -81,7 +81,7 @@ class Engine:
         """Return the ``inspect`` output of the unmanaged containers that are running, or also ``stopped``."""
         code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
         found = self.described(*out.split()) if code == 0 and out.strip() else []
-        return [container for container in found if LABEL not in labels_of(container)]
+        return [container for container in found if LABEL not in container_labels(container)]
 
     def described(self, *containers: str) -> list[dict[str, t.Any]]:
         """Return the ``inspect`` output of these containers, running or not. Missing containers are left out."""
@@ -243,7 +243,7 @@ class Engine:
         return code, out, problem
 
 
-class Programs:
+class ReleaseBinaries:
     """Access to the etcd binary of a release, which is either a directory or a container image.
 
     An image is given by its name, or by its name, ID and user separated by spaces, as ``Files.release`` returns it.

@@ -18,7 +18,7 @@ import typing as t
 
 from .._core.errors import ServiceError
 from .._core.model import RunCommand
-from .._machine.files import changing, read_text, remove_file, write_whole
+from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
 
 RECORD_DIRECTORY = "run/quorum.etcd-dependents"
 PROPERTIES = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
@@ -57,9 +57,9 @@ class Dependents:
         """
         units = sorted({*self._read_record(), *self.find_running(own_properties)})
         if units and not os.geteuid():  # other users cannot stop the server either
-            with changing(self._path, "written", ServiceError):
+            with reporting_os_errors(self._path, "written", ServiceError):
                 os.makedirs(os.path.dirname(self._path), 0o755, exist_ok=True)
-                write_whole(self._path, "".join(f"{unit}\n" for unit in units), 0o644)
+                write_atomically(self._path, "".join(f"{unit}\n" for unit in units), 0o644)
 
     def start(self) -> None:
         """Queue the start of each recorded unit. systemd orders these starts after the server's start if required.

@@ -43,14 +43,22 @@ import tempfile
 import typing as t
 
 from .._core.errors import DataError, Refused
-from .._core.model import Keeper, ObservedFiles, PastChange, decode, encode
+from .._core.model import ObservedFiles, PastChange, Supervisor, decode, encode
 from .._core.settings import environment as _environment
 from .._core.settings import etcdctl_wrapper as _etcdctl_wrapper
-from .._core.settings.certificate_names import TLS, is_authority, managed_files
+from .._core.settings.certificate_names import TLS, is_ca_file, managed_files
 from .._core.settings.envfile import parse, render_quoted
 from .._core.settings.unit import DIGEST, in_container
 from .._core.text import printable
-from .._machine.files import changing, list_directory, read_text, remove_file, remove_whole, sync, write_whole
+from .._machine.files import (
+    list_directory,
+    read_text,
+    remove_file,
+    remove_path,
+    reporting_os_errors,
+    sync,
+    write_atomically,
+)
 from .._machine.locks import directory_lock
 from .._machine.pinned_paths import open_pinned
 from .._machine.service_user import make_public_directory
@@ -77,7 +85,7 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
     line += f" [run {run}]" if run else ""
     lines = [*read_text(path).splitlines(), line][-_MAX_LOGGED_CHANGES:]
     with contextlib.suppress(OSError):
-        write_whole(path, "".join(f"{each}\n" for each in lines), 0o644)
+        write_atomically(path, "".join(f"{each}\n" for each in lines), 0o644)
 
 
 def past_changes(config_dir: str) -> tuple[PastChange, ...]:
@@ -136,7 +144,7 @@ class PreviousFiles:
     version: str = ""
     began: float = 0.0
     unmanaged: bool = False
-    keeper: Keeper | None = None
+    keeper: Supervisor | None = None
     listeners: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
     @property
@@ -201,7 +209,7 @@ class Files:
             yield
             return
         with contextlib.ExitStack() as stack:
-            with changing(self.config_dir, "locked", DataError):
+            with reporting_os_errors(self.config_dir, "locked", DataError):
                 if make:
                     make_public_directory(self.config_dir)
                 try:
@@ -217,7 +225,7 @@ class Files:
 
     def read(self, name: str) -> str | None:
         """Return the content of a file in the configuration directory, or ``None`` if the file does not exist."""
-        with changing(self.path(name), "read", DataError):
+        with reporting_os_errors(self.path(name), "read", DataError):
             return _read(self.path(name))
 
     def release(self) -> str | None:
@@ -225,7 +233,7 @@ class Files:
 
         The result is the target of the release link, or a container's image, image ID and user, separated by spaces.
         """
-        with changing(self.path(RELEASE), "read", DataError):
+        with reporting_os_errors(self.path(RELEASE), "read", DataError):
             return _read_release(self.config_dir)
 
     def environment(self) -> str | None:
@@ -277,7 +285,7 @@ class Files:
 
     def _link_command(self, link: str) -> bool:
         """Create ``link`` to the etcdctl wrapper, unless that path exists or is in the selected release's directory."""
-        with changing(link, "written", DataError):
+        with reporting_os_errors(link, "written", DataError):
             directory = os.path.dirname(link)
             if os.path.lexists(link) or os.path.realpath(self.path(RELEASE)) == os.path.realpath(directory):
                 return False
@@ -291,10 +299,10 @@ class Files:
         if self.guard is None or not self._lacks_guard(self.guard):
             return False
         for path, (text, mode) in self.guard.files.items():
-            with changing(path, "written", DataError):
+            with reporting_os_errors(path, "written", DataError):
                 if not self.dry:
                     make_public_directory(os.path.dirname(path))
-                    write_whole(path, text, mode)
+                    write_atomically(path, text, mode)
         return True
 
     def _lacks_guard(self, guard: PackageGuard) -> bool:
@@ -305,7 +313,7 @@ class Files:
         """Write the launcher that drains the server before a reboot, if it is missing or outdated."""
         if self.away is None or not self.away.missing():
             return False
-        with changing(self.away.path, "written", DataError):
+        with reporting_os_errors(self.away.path, "written", DataError):
             if not self.dry:
                 self.away.write()
         return True
@@ -315,7 +323,7 @@ class Files:
 
         :raises ServiceError: the engine does not have the image.
         """
-        with changing(self.path(RELEASE), "written", DataError):
+        with reporting_os_errors(self.path(RELEASE), "written", DataError):
             release = _read_release(self.config_dir)
             if self.container is not None and release_name(target) == target and not target.startswith("/"):
                 if self.dry and release_name(release) == target and self._has_trusted_release():
@@ -354,7 +362,7 @@ class Files:
         unit: str | None,
         version: str = "",
         unmanaged: bool = False,
-        keeper: Keeper | None = None,
+        keeper: Supervisor | None = None,
         settings: t.Mapping[str, str] | None = None,
     ) -> None:
         """Save the current environment, release and ``unit`` in ``previous/`` for a rollback.
@@ -365,7 +373,7 @@ class Files:
         :param settings: the settings of an unmanaged server, whose connection settings are saved in no other file.
         """
         previous = self.path(PREVIOUS)
-        with changing(previous, "written", DataError):
+        with reporting_os_errors(previous, "written", DataError):
             if self.has_previous() or self.dry:
                 return
             make_public_directory(self.config_dir)
@@ -381,7 +389,7 @@ class Files:
                 }
                 for name, text in saved.items():
                     if text is not None:
-                        write_whole(os.path.join(temporary, name), text, 0o600)
+                        write_atomically(os.path.join(temporary, name), text, 0o600)
                 release = _read_release(self.config_dir)
                 if release is not None and self._has_trusted_release():
                     _write_release(temporary, release)
@@ -412,7 +420,7 @@ class Files:
         previous = self.previous()
         if os.path.isdir(self.path(ADOPTED)) and not (previous is not None and previous.unmanaged):
             self.drop_previous()
-            with changing(self.path(PREVIOUS), "written", DataError):
+            with reporting_os_errors(self.path(PREVIOUS), "written", DataError):
                 os.rename(self.path(ADOPTED), self.path(PREVIOUS))
                 sync(self.config_dir)
 
@@ -420,7 +428,7 @@ class Files:
         """Read the saved configuration in the directory ``previous``. Return ``None`` if it is missing or untrusted."""
         if is_untrusted_record(previous):
             return None
-        with changing(previous, "read", DataError):
+        with reporting_os_errors(previous, "read", DataError):
             try:
                 began = os.stat(previous).st_mtime
             except FileNotFoundError:
@@ -458,7 +466,7 @@ class Files:
     def drop_previous(self) -> bool:
         """Remove ``previous/``, and return whether it existed."""
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
-        with changing(previous, "removed", DataError):
+        with reporting_os_errors(previous, "removed", DataError):
             if self.dry:
                 return self.has_previous()
             # Rename the directory first, so that a partly removed copy is never mistaken for a complete copy.
@@ -479,7 +487,7 @@ class Files:
         previous = self.previous()
         was_lost = previous is not None and self.are_read_by(previous.unit)
         if previous is not None and previous.unmanaged and not was_lost and not self.dry:
-            with changing(self.path(ADOPTED), "written", DataError):
+            with reporting_os_errors(self.path(ADOPTED), "written", DataError):
                 self._remove([self.path(ADOPTED)])  # from an earlier adoption
                 os.rename(_current_or_legacy_path(self.config_dir, PREVIOUS), self.path(ADOPTED))
                 sync(self.config_dir)
@@ -520,14 +528,14 @@ class Files:
         anything to remove.
         """
         directory = self.path(TLS)
-        with changing(directory, "removed", DataError):
+        with reporting_os_errors(directory, "removed", DataError):
             names = os.listdir(directory) if os.path.isdir(directory) else []
             kept = {os.path.realpath(path) for path in used}
             doomed = [
                 name for name in managed_files(names) if os.path.realpath(os.path.join(directory, name)) not in kept
             ]
             if doomed and not self.dry:
-                for name in sorted(doomed, key=is_authority):  # CA files go last: they identify the other files
+                for name in sorted(doomed, key=is_ca_file):  # CA files go last: they identify the other files
                     os.unlink(os.path.join(directory, name))
                 if len(doomed) == len(names):
                     os.rmdir(directory)
@@ -593,20 +601,20 @@ class Files:
         """
         present = [path for path in paths if os.path.lexists(path)]
         for path in [] if self.dry else present:
-            with changing(path, "removed", DataError):
-                remove_whole(path)
+            with reporting_os_errors(path, "removed", DataError):
+                remove_path(path)
                 sync(os.path.dirname(path))
         return bool(present)
 
     def _write(self, name: str, text: str, mode: int) -> bool:
         """Write a file unless it already has this content and mode and is trusted. Return whether it was written."""
         path = self.path(name)
-        with changing(path, "written", DataError):
+        with reporting_os_errors(path, "written", DataError):
             if _has_content(path, text) and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
                 return False
             if not self.dry:
                 make_public_directory(self.config_dir)
-                write_whole(path, text, mode)
+                write_atomically(path, text, mode)
         return True
 
 
@@ -655,9 +663,9 @@ def _has_content(path: str, text: str) -> bool:
         return False
 
 
-def _read_supervisor(path: str) -> Keeper | None:
+def _read_supervisor(path: str) -> Supervisor | None:
     text = _read(path)
-    return decode(Keeper, json.loads(text)) if text else None
+    return decode(Supervisor, json.loads(text)) if text else None
 
 
 def _connection_settings(settings: t.Mapping[str, str]) -> dict[str, str]:
@@ -684,7 +692,7 @@ def _write_release(directory: str, release: str) -> None:
     container, link = os.path.join(directory, CONTAINER), os.path.join(directory, RELEASE)
     if release_name(release) != release:
         values = dict(zip(_CONTAINER_KEYS, release.split(" ")))
-        write_whole(container, render_quoted(values), 0o644)
+        write_atomically(container, render_quoted(values), 0o644)
         remove_file(link)
         return
     temporary = os.path.join(directory, f".{RELEASE}.{os.getpid()}")

@@ -23,7 +23,7 @@ import typing as t
 
 from .._machine.files import read_text
 
-PROGRAM, RPM_SCRIPTS_DIRECTORY = "package-guard", "package-scripts"
+HOOK_SCRIPT_NAME, RPM_SCRIPTS_DIRECTORY = "package-guard", "package-scripts"
 _PACKAGES = ("etcd-server", "etcd")
 
 # dpkg aborts if a hook fails, so these hooks always succeed.
@@ -105,7 +105,7 @@ class PackageGuard:
         self._scripts: dict[str, tuple[str, int]] = {}
         # Each script is listed, and so written, before the file that activates it. A script alone does no harm.
         if has_names and self._has("etc/dpkg/dpkg.cfg.d"):
-            program = os.path.join(config_dir, PROGRAM)
+            program = os.path.join(config_dir, HOOK_SCRIPT_NAME)
             self._scripts[program] = (_DPKG_HOOK_SCRIPT.replace("CONFIG_DIR", config_dir), 0o755)
             self._scripts[os.path.join(root, "etc/dpkg/dpkg.cfg.d", name)] = (_DPKG_HOOKS.format(program), 0o644)
         if has_names and self._has("etc/rpm") and not self._has("etc/zypp"):  # SUSE's scripts do not use the PATH

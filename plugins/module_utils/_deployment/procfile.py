@@ -13,12 +13,12 @@ import shutil
 import signal
 import typing as t
 
-from .._core.duration import time_of
+from .._core.duration import find_json_time
 from .._core.errors import InvalidInput, ServiceError
 from .._core.model import ObservedService, RunCommand
 from .._machine import process as _process
-from .._machine.files import held, read_text, remove_file
-from .._machine.waiting import look_until
+from .._machine.files import file_lock, read_text, remove_file
+from .._machine.waiting import poll_until
 from .service import Service, write_text
 
 _GRACE_SECONDS = 10.0
@@ -204,7 +204,7 @@ class ProcfileService(Service):
         kept = []
         recent = False
         for line in text.splitlines():
-            stamp = time_of(line, "ts")
+            stamp = find_json_time(line, "ts")
             recent = recent if stamp is None else stamp >= since
             if recent and line.strip():
                 kept.append(re.sub(r"^[^|{\"]{1,80}\| {0,2}", "", line).rstrip())
@@ -218,7 +218,7 @@ class ProcfileService(Service):
         if not self._is_runner(runner):
             runner = 0
         if runner:
-            for pid in _process.below(runner, root=self._root):
+            for pid in _process.descendants(runner, root=self._root):
                 if self._is_alive(pid) and _process.is_etcd(pid, root=self._root):
                     return runner, pid
         return runner, self._orphan()
@@ -226,7 +226,7 @@ class ProcfileService(Service):
     def _orphan(self) -> int:
         """Return the PID of this entry's etcd if it is not a descendant of the recorded runner, or 0."""
         program = (self.unit() or "").split()[-1:]
-        for pid in _process.every(root=self._root):
+        for pid in _process.all_pids(root=self._root):
             if not _process.is_etcd(pid, root=self._root) or not self._is_in_directory(pid) or not self._is_alive(pid):
                 continue
             mark = _process.environment(pid, root=self._root).get(self._MARK)
@@ -243,7 +243,7 @@ class ProcfileService(Service):
         """
         pids = {runner, server} - {0}
         if runner:
-            pids.update(_process.below(runner, root=self._root))
+            pids.update(_process.descendants(runner, root=self._root))
         pids.update(pid for pid in self._ancestors(server) if self._is_runner(pid))
         statuses = {pid: _process.stat(pid, root=self._root) for pid in pids}
         return {pid: stat.ticks for pid, stat in statuses.items() if stat is not None}
@@ -296,7 +296,7 @@ class ProcfileService(Service):
         return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
 
     def _wait_for_pid_file(self) -> None:
-        if not look_until(lambda: os.path.exists(self.pid_path), bool, _GRACE_SECONDS, 0.005):
+        if not poll_until(lambda: os.path.exists(self.pid_path), bool, _GRACE_SECONDS, 0.005):
             raise ServiceError(
                 f"`{self._runner} start {self.name}` did not start in {self._directory}.",
                 remedy=f"Check {self.log_path}.",
@@ -334,7 +334,7 @@ class ProcfileService(Service):
 
     def _wait_for_exit(self, family: t.Mapping[int, int]) -> bool:
         """Wait up to the grace period for all of these processes to exit, and return whether they did."""
-        return look_until(
+        return poll_until(
             lambda: not any(self._is_same_process(pid, ticks) for pid, ticks in family.items()),
             bool,
             _GRACE_SECONDS,
@@ -356,7 +356,7 @@ class ProcfileService(Service):
         directory = os.path.dirname(self.pid_path)
         try:
             os.makedirs(directory, exist_ok=True)
-            with held(os.path.join(directory, f"{what}.lock")):
+            with file_lock(os.path.join(directory, f"{what}.lock")):
                 yield
         except OSError as error:
             raise ServiceError(

@@ -14,7 +14,7 @@ import hashlib
 import re
 import shlex
 
-from .._core.address import host_of, is_loopback, meet, unreachable
+from .._core.address import addresses_overlap, is_loopback, unreachable_reason, url_host
 from .._core.errors import InvalidInput
 from .._core.settings.flags import parse_flags
 from .._machine.files import read_bytes
@@ -22,7 +22,7 @@ from . import stateless as _stateless
 
 
 def run(
-    world: _stateless.World,
+    world: _stateless.ServiceContext,
     unit: str,
     listen: tuple[str, int],
     *,
@@ -47,13 +47,13 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
     flags = parse_flags(_exec_start_words(unit))
     host, port = listen
     for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
-        if endpoint.endswith(f":{port}") and meet(host_of(endpoint), host):
+        if endpoint.endswith(f":{port}") and addresses_overlap(url_host(endpoint), host):
             raise InvalidInput(
                 f"{endpoint} is the proxy itself, which listens at {_stateless.format_address(listen)}.",
                 remedy="Remove it from proxy_endpoints, or set proxy_port.",
             )
     advertised = flags.get("ETCD_ADVERTISE_CLIENT_URL", "")
-    problem = unreachable(host_of(advertised), alone=is_loopback(host)) if advertised else ""
+    problem = unreachable_reason(url_host(advertised), alone=is_loopback(host)) if advertised else ""
     if problem:
         raise InvalidInput(
             f"The proxy would advertise {advertised} to its clients: {problem}",
@@ -75,7 +75,7 @@ def _exec_start_words(unit: str) -> list[str]:
         ) from error
 
 
-def _credential_digests(world: _stateless.World, unit: str) -> bytes:
+def _credential_digests(world: _stateless.ServiceContext, unit: str) -> bytes:
     """Return the concatenated SHA-256 digests of the files that the unit loads with ``LoadCredential=``.
 
     :raises InvalidInput: a file cannot be read. In check mode, such files are ignored instead.

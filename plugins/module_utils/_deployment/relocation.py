@@ -26,31 +26,31 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, size_text
-from .._data_directory.datadir import is_held, move_aside
+from .._data_directory.datadir import is_database_locked, move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
-from .._data_directory.restore_note import RESTORED
+from .._data_directory.restore_note import RESTORE_NOTE_FILE
 from .._data_directory.wal import identity, last_entry, segments
 from .._machine.files import (
-    changing,
-    existing_directory,
-    names_in,
+    list_directory_strict,
+    nearest_existing_directory,
     open_nofollow,
     read_text,
     remove_file,
+    reporting_os_errors,
     require_regular,
     sync,
-    write_whole,
+    write_atomically,
 )
 from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
-from .._machine.service_user import Owner, make_directory, refuse_foreign_link
+from .._machine.service_user import Owner, make_directory, refuse_non_root_link
 from .files import ADOPTED, PREVIOUS, Files
 
 _MOVES_FILE = "moves.json"
 _ORIGIN_FILE = "places.json"
 _TEMPORARY_SUFFIX = ".tmp"  # etcd ignores files with this suffix, and recreates them
 # The files that the collection keeps in a data directory, with their modes.
-_OWN_FILE_MODES = {RESTORED: 0o600, FENCE_RECORD: 0o644}
+_OWN_FILE_MODES = {RESTORE_NOTE_FILE: 0o600, FENCE_RECORD: 0o644}
 _SNAP_DIRECTORY = os.path.join("member", "snap")
 _RESERVE_BYTES = 128 << 20  # etcd preallocates two WAL files
 _BLOCK_BYTES = 1 << 20
@@ -58,14 +58,14 @@ _MOUNTS_UNREADABLE = "the configuration of the host's mounts cannot be read"
 REMEDY = "Fix this problem, or set etcd_data_dir and wal-dir in etcd_settings to the current directories."
 
 
-class Places(t.NamedTuple):
+class DataDirectories(t.NamedTuple):
     """The data directory and the WAL directory (``log``) of a member."""
 
     data: str
     log: str
 
     @classmethod
-    def of(cls, data: str, log: str | None = None) -> Places:
+    def of(cls, data: str, log: str | None = None) -> DataDirectories:
         """Return the normalized directories. The WAL directory defaults to ``member/wal`` in the data directory."""
         return cls(os.path.normpath(data), os.path.normpath(log or os.path.join(data, "member", "wal")))
 
@@ -83,26 +83,26 @@ class Places(t.NamedTuple):
 # --- The original location of an adopted server's data ---
 
 
-def note_origin(files: Files, places: Places) -> None:
+def record_original_directories(files: Files, places: DataDirectories) -> None:
     """Record the directories in which the original supervisor of an adopted server expects the data.
 
     Call this before the data moves. Do nothing if a location is already recorded, or if the server was not adopted.
     """
     path = _origin_file(files)
     if os.path.isdir(os.path.dirname(path)) and not os.path.exists(path):
-        with changing(path, "written", DataError):
-            write_whole(path, json.dumps(places), 0o600)
+        with reporting_os_errors(path, "written", DataError):
+            write_atomically(path, json.dumps(places), 0o600)
 
 
-def origin(files: Files) -> Places | None:
+def original_directories(files: Files) -> DataDirectories | None:
     """Return the recorded original directories of an adopted server, or ``None`` if its data has never moved."""
     text = read_text(_origin_file(files))
-    return Places(*json.loads(text)) if text else None
+    return DataDirectories(*json.loads(text)) if text else None
 
 
-def interrupted_origin(files: Files) -> Places | None:
+def original_directories_during_adoption(files: Files) -> DataDirectories | None:
     """Return the recorded original directories while an adoption is unfinished, and ``None`` at any other time."""
-    return origin(files) if is_being_adopted(files) else None
+    return original_directories(files) if is_being_adopted(files) else None
 
 
 def _origin_file(files: Files) -> str:
@@ -125,11 +125,11 @@ class ManualMove(t.NamedTuple):
     ``doubt`` is the reason why newer data may exist elsewhere, or an empty string if the data is safe to use.
     """
 
-    places: Places
+    places: DataDirectories
     doubt: str = ""
 
 
-def moved_by_hand(present: Places, desired: Places, *, running: bool) -> ManualMove | None:
+def find_manual_move(present: DataDirectories, desired: DataDirectories, *, running: bool) -> ManualMove | None:
     """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
 
     ``present`` are the directories in ``etcd.env``. Return where the data is now. Return ``None`` if the data is still
@@ -140,13 +140,13 @@ def moved_by_hand(present: Places, desired: Places, *, running: bool) -> ManualM
     """
     try:
         data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data
-        logs = (present.log, desired.log, Places.of(data).log)
-        found = Places(data, next(filter(segments, logs), present.log))
+        logs = (present.log, desired.log, DataDirectories.of(data).log)
+        found = DataDirectories(data, next(filter(segments, logs), present.log))
         if found == present or not (segments(found.log) and _has_database(data)):
             return None
     except OSError:  # only root may read the directories
         return None
-    if {is_held(data), _is_wal_open(found.log)} != {running}:
+    if {is_database_locked(data), _is_wal_open(found.log)} != {running}:
         why = "the server still writes to files that were deleted" if running else "another process is using that data"
         return ManualMove(found, why)
     left = [before for before, after in zip(present.directories, found.directories) if before != after]
@@ -173,7 +173,7 @@ def _is_wal_open(log: str) -> bool:
 # --- Planning a move ---
 
 
-def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...]:
+def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -> tuple[DataMove, ...]:
     """Return the moves of ``member/snap`` and the WAL that lead from ``before`` to ``after``. Nothing is changed.
 
     Each move states whether it needs a copy, how many bytes are copied, and any problem that prevents it. ``previous``
@@ -185,9 +185,9 @@ def planned(before: Places, after: Places, previous: str) -> tuple[DataMove, ...
     for source, target in zip(before.directories, after.directories):
         if os.path.realpath(source) == os.path.realpath(target):
             continue
-        there = existing_directory(target)
-        mount = _mount_of(there)
-        copied = _mount_of(existing_directory(source)) != mount
+        there = nearest_existing_directory(target)
+        mount = _mount_point(there)
+        copied = _mount_point(nearest_existing_directory(source)) != mount
         is_ours = {source, target} in [{move.path, move.target} for move in begun]
         size = _total_size(source) if copied else 0
         problem = _obstacle(source, target) or ("" if is_ours else _describe_blocking_files(target, before, after))
@@ -212,7 +212,7 @@ def _obstacle(source: str, target: str) -> str:
     return f"no file system is mounted at {unmounted[0]}" if unmounted else ""
 
 
-def _describe_blocking_files(target: str, before: Places, after: Places) -> str:
+def _describe_blocking_files(target: str, before: DataDirectories, after: DataDirectories) -> str:
     """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
 
     A new data directory must contain nothing else, because all of its content is given to etcd's user.
@@ -225,7 +225,7 @@ def _describe_blocking_files(target: str, before: Places, after: Places) -> str:
     return (_describe_manual_copy(before, after) or f"{names[0]} is already there") if names else ""
 
 
-def _describe_manual_copy(before: Places, after: Places) -> str:
+def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> str:
     """Return advice for the user if both locations contain data of the same member.
 
     Return an empty string if the data belongs to another member, or cannot be read.
@@ -243,7 +243,7 @@ def _describe_manual_copy(before: Places, after: Places) -> str:
 
 def _entry_names(directory: str) -> list[str]:
     """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
-    return [name for name in names_in(directory) if name != "lost+found" and ".aside-" not in name]
+    return [name for name in list_directory_strict(directory) if name != "lost+found" and ".aside-" not in name]
 
 
 def _regular_files(directory: str) -> dict[str, os.stat_result]:
@@ -261,7 +261,7 @@ def _total_size(directory: str) -> int:
     return sum(status.st_size for status in _regular_files(directory).values())
 
 
-def _mount_of(path: str) -> str:
+def _mount_point(path: str) -> str:
     """Return the mount point that contains ``path``. Hard links cannot cross mount points."""
     real = os.path.realpath(path)
     points = [mount.path for mount in parse_mountinfo(read_text("/proc/self/mountinfo"))]
@@ -276,8 +276,14 @@ def _recorded_moves(previous: str) -> list[DataMove]:
 # --- Filling the new directories ---
 
 
-def carry(
-    before: Places, after: Places, previous: str, owner: Owner, *, now: float, keep: t.Callable[[], None]
+def mirror_data(
+    before: DataDirectories,
+    after: DataDirectories,
+    previous: str,
+    owner: Owner,
+    *,
+    now: float,
+    keep: t.Callable[[], None],
 ) -> None:
     """Link or copy a member's data from ``before`` to ``after``, and leave the original files in place.
 
@@ -286,29 +292,29 @@ def carry(
 
     :raises DataError: the target contains other data or has too little space, or a file cannot be linked or copied.
     """
-    found = planned(before, after, previous)
+    found = plan_moves(before, after, previous)
     for move in found:
         if move.problem:
             raise DataError(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
     pairs = [{move.path, move.target} for move in found]
     if any({move.path, move.target} not in pairs for move in _recorded_moves(previous)):
-        let_go(before, previous, now)  # a killed run had begun a move to different directories
+        clean_up_moves(before, previous, now)  # a killed run had begun a move to different directories
     if not _recorded_moves(previous):
-        with changing(os.path.join(previous, _MOVES_FILE), "written", DataError):
-            write_whole(os.path.join(previous, _MOVES_FILE), json.dumps([encode(move) for move in found]), 0o644)
+        with reporting_os_errors(os.path.join(previous, _MOVES_FILE), "written", DataError):
+            write_atomically(os.path.join(previous, _MOVES_FILE), json.dumps([encode(move) for move in found]), 0o644)
     for source, target in zip(before.all, after.all):
         make_directory(target, owner, owns_parent=os.path.dirname(target) == os.path.dirname(after.log))
         if source != target:
-            with changing(target, "prepared", DataError):
+            with reporting_os_errors(target, "prepared", DataError):
                 _copy_attributes(source, target)
     for move in found:
-        with changing(move.path, f"moved to {move.target}", DataError):
+        with reporting_os_errors(move.path, f"moved to {move.target}", DataError):
             _mirror(move.path, move.target, keep)
     for name, mode in _OWN_FILE_MODES.items():
         source, target = (os.path.join(places.data, name) for places in (before, after))
         if before.data != after.data and os.path.exists(source):
-            with changing(target, "written", DataError), pinned_directory(after.data) as directory:
-                write_whole(os.path.join(directory, name), read_pinned(source), mode)
+            with reporting_os_errors(target, "written", DataError), pinned_directory(after.data) as directory:
+                write_atomically(os.path.join(directory, name), read_pinned(source), mode)
 
 
 def _copy_attributes(source_path: str, target_path: str) -> None:
@@ -317,7 +323,7 @@ def _copy_attributes(source_path: str, target_path: str) -> None:
         shutil.copystat(source, target)
 
 
-def how_far(previous: str) -> str:
+def describe_progress(previous: str) -> str:
     """Return the progress of the copies to another file system as "SIZE of SIZE", or an empty string without copies."""
     copies, size = [move for move in _recorded_moves(previous) if move.copied], 0
     with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
@@ -327,13 +333,13 @@ def how_far(previous: str) -> str:
 
 
 @contextlib.contextmanager
-def locked(data_dir: str) -> t.Iterator[None]:
+def database_lock(data_dir: str) -> t.Iterator[None]:
     """Hold the lock on the member's database during a ``with`` block. A starting etcd waits for this lock.
 
     :raises DataError: a process has the database open.
     """
     path = os.path.join(data_dir, _SNAP_DIRECTORY, "db")
-    with changing(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
+    with reporting_os_errors(path, "locked", DataError), open(path, "rb", opener=open_pinned) as database:
         try:
             fcntl.flock(database, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
@@ -401,7 +407,7 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
 # --- Cleaning up ---
 
 
-def let_go(present: Places, previous: str, now: float) -> list[str]:
+def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[str]:
     """Clean up the unused side of each recorded move, after the move has finished or was abandoned.
 
     ``present`` are the directories that the member uses now. Hard links and abandoned copies are removed. Original data
@@ -414,7 +420,7 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
     for move in reversed(begun):  # WAL first, because it may be inside the data directory
         has_moved = move.target in present.directories
         left = move.path if has_moved else move.target
-        with changing(left, "cleaned up", DataError):
+        with reporting_os_errors(left, "cleaned up", DataError):
             if _is_behind_unsafe_link(left):
                 done.append(f"leave {left} as it is, as another user has linked it elsewhere")
             elif has_moved and move.copied:
@@ -423,7 +429,7 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
             elif has_moved or move.path in present.directories:
                 _remove(left)
     if begun:
-        with changing(os.path.join(previous, _MOVES_FILE), "removed", DataError):
+        with reporting_os_errors(os.path.join(previous, _MOVES_FILE), "removed", DataError):
             os.unlink(os.path.join(previous, _MOVES_FILE))
     return done
 
@@ -431,7 +437,7 @@ def let_go(present: Places, previous: str, now: float) -> list[str]:
 def _is_behind_unsafe_link(directory: str) -> bool:
     """Return whether the directory is a link that root does not own, or an unsafe link is on the way to it."""
     try:
-        refuse_foreign_link(directory)
+        refuse_non_root_link(directory)
         with pinned_directory(directory):
             return False
     except (DataError, OSError) as error:

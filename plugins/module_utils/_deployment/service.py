@@ -10,7 +10,7 @@ import typing as t
 
 from .._core.errors import ServiceError
 from .._core.model import ObservedService
-from .._machine.files import changing, remove_file, write_whole
+from .._machine.files import remove_file, reporting_os_errors, write_atomically
 
 
 class Service(t.Protocol):
@@ -62,8 +62,8 @@ def write_text(path: str, text: str | None) -> None:
 
     :raises ServiceError: the file cannot be written or removed.
     """
-    with changing(path, "written", ServiceError):
+    with reporting_os_errors(path, "written", ServiceError):
         if text is None:
             remove_file(path)
         else:
-            write_whole(path, text, 0o644, errors="surrogateescape")
+            write_atomically(path, text, 0o644, errors="surrogateescape")

@@ -23,7 +23,7 @@ from .._core.errors import InvalidInput, Refused, ServerFailed
 from .._core.model import Clock
 from .._core.settings.unit import DIGEST, is_stateless_unit
 from .._machine import process as _process
-from .._machine.files import changing, read_text, remove_file, write_whole
+from .._machine.files import read_text, remove_file, reporting_os_errors, write_atomically
 from .._machine.systemd_jobs import queued_text
 from .._machine.waiting import Waiting
 from .service import Service
@@ -82,7 +82,7 @@ class Outcome:
 
 
 @dataclasses.dataclass(frozen=True)
-class World:
+class ServiceContext:
     """A service, with the observation functions and the clock, which tests can replace. ``dry`` is check mode."""
 
     service: Service
@@ -98,7 +98,7 @@ class World:
 
 
 def run(
-    world: World,
+    world: ServiceContext,
     unit: str,
     read: bytes,
     listen: tuple[str, int],
@@ -132,8 +132,8 @@ def run(
     if world.dry:
         return outcome
     if stale and served:
-        with changing(world.kept, "written"):
-            write_whole(world.kept, served, 0o644)
+        with reporting_os_errors(world.kept, "written"):
+            write_atomically(world.kept, served, 0o644)
     world.service.write_unit(stamped_unit)  # even if unchanged, as systemd may not have loaded it yet
     world.service.enable()
     if stale:
@@ -170,7 +170,7 @@ def _raise_if_queued(service: Service) -> None:
         )
 
 
-def remove(world: World) -> Outcome:
+def remove(world: ServiceContext) -> Outcome:
     """Stop the service and remove its unit.
 
     :raises Refused: the service belongs to another tool.
@@ -203,9 +203,9 @@ def _refuse_unmanaged(service: Service, unit: str | None, process: Running | Non
         )
 
 
-def _remove_unit_backup(world: World) -> None:
+def _remove_unit_backup(world: ServiceContext) -> None:
     """Remove the backup of the last working unit."""
-    with changing(world.kept, "removed"):
+    with reporting_os_errors(world.kept, "removed"):
         remove_file(world.kept)
 
 
@@ -226,7 +226,7 @@ def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:
     return stamped_unit, digest
 
 
-def _wait_until_serving(world: World, digest: str, listen: tuple[str, int], timeout: float) -> int:
+def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, int], timeout: float) -> int:
     """Wait until a process with this ``digest`` is stable and accepts connections, and return its PID.
 
     Return 0 after ``timeout`` seconds, or earlier if the service keeps crashing.
@@ -248,7 +248,7 @@ def _wait_until_serving(world: World, digest: str, listen: tuple[str, int], time
         world.clock.sleep(_POLL_SECONDS)
 
 
-def _roll_back(world: World, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
+def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
     """Restore and restart the ``previous`` unit, or stop the service if ``previous`` is ``None``.
 
     Return a sentence about the result for the error message.

@@ -17,9 +17,9 @@ from .._core.errors import ServiceError
 from .._core.model import ObservedProcess, ObservedService, RunCommand
 from .._core.settings.envfile import parse
 from .._core.settings.surroundings import STARTER
-from .._core.settings.unit import start_overrides, words_of
+from .._core.settings.unit import split_words, start_overrides
 from .._machine import process as _process
-from .._machine.files import read_text, written_at
+from .._machine.files import modification_time, read_text
 from .._machine.reboot import drained_until
 from .._machine.systemd_jobs import awaited_units, blocking_units, start_jobs
 from . import containers as _containers
@@ -71,7 +71,9 @@ class SystemdService(Service):
         If systemd is not running, only ``exists`` and ``defined`` are known.
         """
         if not self._manager_runs:
-            return ObservedService(name=self.name, exists=os.path.exists(self.path), defined=written_at(self.path))
+            return ObservedService(
+                name=self.name, exists=os.path.exists(self.path), defined=modification_time(self.path)
+            )
         shown = self._show()
         main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
         queued_behind = self._queued_behind(shown)
@@ -89,7 +91,7 @@ class SystemdService(Service):
             state=state,
             main_pid=main_pid,
             restarts=int(shown.get("NRestarts") or 0),
-            defined=written_at(self.path),
+            defined=modification_time(self.path),
             drop_ins=_overriding_drop_ins(shown.get("DropInPaths", "").split()),
             away=drained_until(self.name, self._root),
             queued=queued_behind is not None,
@@ -127,7 +129,9 @@ class SystemdService(Service):
         process = _process.observe(pid)
         if process is None:
             return None
-        process = dataclasses.replace(process, started=written_at(self._start_mark, follow=False) or process.started)
+        process = dataclasses.replace(
+            process, started=modification_time(self._start_mark, follow=False) or process.started
+        )
         if pid not in self._images:
             return process
         return dataclasses.replace(process, executable=f"{self._images[pid]}/etcd", replaced=False)
@@ -152,16 +156,18 @@ class SystemdService(Service):
     def environment(self) -> dict[str, str]:
         """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged."""
         shown = self._show() if self._manager_runs else {}
-        variables = dict(word.split("=", 1) for word in words_of(shown.get("Environment", "")) if "=" in word)
+        variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)
         for file in shown.get("EnvironmentFiles", "").splitlines():
             variables.update(parse(read_text(file.rpartition(" (")[0])))
-        command = words_of(
+        command = split_words(
             string.Template(_EXEC_START_ARGV.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables)
         )
         programs = [os.path.basename(word) for word in command]
-        start = next((number for number, name in enumerate(programs) if _process.PROGRAM.match(name)), len(command))
+        start = next(
+            (number for number, name in enumerate(programs) if _process.ETCD_BINARY_NAME.match(name)), len(command)
+        )
         is_contained = not {*programs}.isdisjoint(_containers.ENGINES)  # paths in a container differ from the host's
-        return _process.settings_of(variables, () if is_contained else command[start + 1 :], "/")
+        return _process.effective_settings(variables, () if is_contained else command[start + 1 :], "/")
 
     def unit(self) -> str | None:
         return read_text(self.path) if os.access(self.path, os.R_OK) else None
@@ -294,7 +300,7 @@ def _find_wrapped_server(unit: str, main_pid: int) -> int:
     Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 if the unit runs a different
     application, such as k0s, supervisord, cron or a user's systemd, because such a unit does not exist to run etcd.
     """
-    running = [pid for pid in _process.every() if _process.is_etcd(pid) and _process.systemd_unit(pid) == unit]
+    running = [pid for pid in _process.all_pids() if _process.is_etcd(pid) and _process.systemd_unit(pid) == unit]
     found = [pid for pid in running if not _process.in_container(pid)]
     if len(found) != 1:
         return 0

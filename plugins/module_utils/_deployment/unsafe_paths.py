@@ -20,7 +20,7 @@ import typing as t
 from .._core.errors import DataError, Refused
 from .._core.model import UnsafePath
 from .._core.version import Version
-from .._machine.files import changing, list_directory, sync
+from .._machine.files import list_directory, reporting_os_errors, sync
 from .._machine.trust import UntrustedPath, give_to_root, is_changeable, iter_untrusted
 from .files import COMMAND, CONTAINER, ENVIRONMENT, ETCDCTL, RECORDS, RELEASE, is_untrusted_record
 
@@ -94,7 +94,7 @@ def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]
         unsafe = pending[0]
         if _describe(unsafe) in actions:  # the file system ignores owners or modes
             raise _refusal(unsafe)
-        with changing(unsafe.path, "corrected", DataError):
+        with reporting_os_errors(unsafe.path, "corrected", DataError):
             (give_to_root if unsafe.correction == GIVE_TO_ROOT else _move_aside)(unsafe.path)
         actions.append(_describe(unsafe))
 

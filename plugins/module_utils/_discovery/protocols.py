@@ -12,18 +12,18 @@ import typing as t
 from ansible.module_utils.urls import open_url
 
 from .._client.client import Client, Write
-from .._client.cluster import on_any, require_endpoints
+from .._client.cluster import request_from_any, require_endpoints
 from .._client.keys import connected
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import InvalidInput
-from .registry import PREFIX, ObservedToken, TokenRegistry, parse_registration, with_registrations
-from .v2 import PublicRegistry, UrlHttp, V2Registry
+from .registry import PREFIX, DiscoveryService, ObservedToken, parse_registration, with_registrations
+from .v2 import PublicDiscoveryService, UrlHttp, V2DiscoveryService
 
 # --- Discovery tokens as keys of the v3 API ---
 
 
-class V3DiscoveryService(TokenRegistry):
+class V3DiscoveryService(DiscoveryService):
     """A discovery service that stores tokens as keys in any etcd with the v3 API, for members from 3.6 on."""
 
     protocol = "v3"
@@ -34,7 +34,7 @@ class V3DiscoveryService(TokenRegistry):
 
     def observe(self, token: str) -> ObservedToken:
         root = self._root(token)
-        entries = on_any(self._clients, lambda client: client.get_prefix(root.encode())).entries
+        entries = request_from_any(self._clients, lambda client: client.get_prefix(root.encode())).entries
         members = []
         size: str | None = None
         revision = 0
@@ -50,12 +50,14 @@ class V3DiscoveryService(TokenRegistry):
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
         key, value = f"{self._root(observed.token)}_config/size".encode(), str(size).encode()
-        written = on_any(self._clients, lambda client: client.write_if([Write(key, value, observed.revision)]))
+        written = request_from_any(
+            self._clients, lambda client: client.write_if([Write(key, value, observed.revision)])
+        )
         return written is not None
 
     def remove(self, token: str) -> None:
         root = self._root(token).encode()
-        on_any(self._clients, lambda client: client.delete(root, prefix=True))
+        request_from_any(self._clients, lambda client: client.delete(root, prefix=True))
 
     @staticmethod
     def _root(token: str) -> str:
@@ -96,7 +98,7 @@ def environment(
 
 
 @contextlib.contextmanager
-def registry_at(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iterator[TokenRegistry]:
+def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iterator[DiscoveryService]:
     """Yield a client for the discovery service in a module's options, without sending a request.
 
     :raises InvalidInput: no endpoint is given, an endpoint is invalid, or the options do not fit the protocol.
@@ -111,7 +113,7 @@ def registry_at(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iter
     elif protocol == "v2":
         secure = connection.ca_path is not None or connection.client_cert is not None
         urls = [url if "://" in url else f"{'https' if secure else 'http'}://{url}" for url in endpoints]
-        yield V2Registry([check_url(f"{url}/v2")[: -len("/v2")] for url in urls], UrlHttp(open_url, connection))
+        yield V2DiscoveryService([check_url(f"{url}/v2")[: -len("/v2")] for url in urls], UrlHttp(open_url, connection))
     elif len(endpoints) > 1:
         raise InvalidInput(
             f"A public service has one URL, but endpoints has {len(endpoints)}: {', '.join(endpoints)}.",
@@ -119,4 +121,4 @@ def registry_at(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iter
         )
     else:
         service = check_url(f"{endpoints[0].rstrip('/')}/new")[: -len("/new")]
-        yield PublicRegistry([service], UrlHttp(open_url, connection, use_proxy=True))
+        yield PublicDiscoveryService([service], UrlHttp(open_url, connection, use_proxy=True))

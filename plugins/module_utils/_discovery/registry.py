@@ -131,7 +131,7 @@ def parse_registration(member_id: str, value: str) -> Registration:
 MAX_ATTEMPTS = 3
 
 
-class TokenRegistry(t.Protocol):
+class DiscoveryService(t.Protocol):
     """A discovery service. Its methods raise ``ClientError``, or ``InvalidInput`` for an invalid token."""
 
     protocol: str
@@ -162,7 +162,7 @@ class TokenChange:
     after: ObservedToken | None
 
 
-def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
+def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
     """Ensure that an unused token exists for a cluster of ``size`` members.
 
     If ``token`` is empty, create a random token.
@@ -205,7 +205,7 @@ def make(registry: TokenRegistry, token: str, size: int, *, check_mode: bool = F
     )
 
 
-def remove(registry: TokenRegistry, token: str, *, check_mode: bool = False) -> TokenChange:
+def remove(registry: DiscoveryService, token: str, *, check_mode: bool = False) -> TokenChange:
     """Remove a token with its registrations, if it exists.
 
     :raises Refused: the path is not a single token, but for example the directory that contains all tokens.
@@ -225,7 +225,7 @@ def remove(registry: TokenRegistry, token: str, *, check_mode: bool = False) -> 
     return TokenChange(before.exists, before, ObservedToken(token, before.registry, before.url))
 
 
-def observe(registry: TokenRegistry, token: str) -> ObservedToken:
+def observe(registry: DiscoveryService, token: str) -> ObservedToken:
     """Return the state of a token. A token that does not exist is not an error.
 
     :raises InvalidInput: the token is not valid.
@@ -236,7 +236,7 @@ def observe(registry: TokenRegistry, token: str) -> ObservedToken:
 
 
 @contextlib.contextmanager
-def explaining_errors(registry: TokenRegistry, token: str, verb: str) -> t.Iterator[None]:
+def explaining_errors(registry: DiscoveryService, token: str, verb: str) -> t.Iterator[None]:
     """Raise a ``ClientError`` from the block again, adding the operation, the discovery service and a remedy.
 
     ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …".

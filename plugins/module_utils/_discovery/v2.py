@@ -13,7 +13,7 @@ import typing as t
 import urllib.error
 import urllib.parse
 
-from .._client.gateway import json_object, kind_of
+from .._client.gateway import error_class, json_object
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import (
@@ -26,8 +26,8 @@ from .._core.errors import (
     Unavailable,
     Unreachable,
 )
-from .._machine.waiting import within
-from .registry import PREFIX, ObservedToken, TokenRegistry, describe, parse_registration, with_registrations
+from .._machine.waiting import call_with_timeout
+from .registry import PREFIX, DiscoveryService, ObservedToken, describe, parse_registration, with_registrations
 
 # --- HTTP requests to discovery services ---
 
@@ -58,7 +58,7 @@ class UrlHttp:
         """
         # The opener's timeout does not limit name resolution, nor the total time of a slow response.
         try:
-            return within(self._connection.timeout, lambda: self._ask(method, url, form))
+            return call_with_timeout(self._connection.timeout, lambda: self._ask(method, url, form))
         except (OSError, ValueError, http.client.HTTPException) as error:
             raise no_response_error(url, getattr(error, "reason", error), self._connection.timeout) from error
 
@@ -117,7 +117,7 @@ _REMEDIES: dict[type[ClientError], str] = {
 }
 
 
-class V2Registry(TokenRegistry):
+class V2DiscoveryService(DiscoveryService):
     """A discovery service that stores tokens in the v2 API of etcd 3.4 or 3.5 (``enable-v2``), for members up to 3.6.
 
     If a token is a full discovery URL, the endpoints are not used.
@@ -164,7 +164,7 @@ class V2Registry(TokenRegistry):
         return what(urls[-1])
 
 
-class PublicRegistry(V2Registry):
+class PublicDiscoveryService(V2DiscoveryService):
     """A public discovery service. Only the service can create and remove tokens, which are URLs."""
 
     protocol = "public"
@@ -263,7 +263,7 @@ def _check_status(url: str, status: int, body: str) -> None:
     :raises ClientError: the status is different. The subclass depends on the status.
     """
     if status not in _OK:
-        kind = kind_of(status)
+        kind = error_class(status)
         what = "does not belong to a v2 discovery service" if kind is NotFound else f"returned {status}"
         raise kind(f"{url} {what}: {excerpt(body)}.", endpoint=url, remedy=_REMEDIES.get(kind, ""))
 

@@ -18,10 +18,10 @@ import typing as t
 from .._cluster.fencing import override_path
 from .._core.model import ObservedFence
 from .._core.settings.environment import QUOTED, RAW
-from .._core.settings.unit import on_host
+from .._core.settings.unit import path_on_host
 from .._core.text import printable
 from .._deployment.host_tool.launcher import COMMAND, read_options
-from .._deployment.relocation import Places
+from .._deployment.relocation import DataDirectories
 from .._instance.fencing.check import check
 from .._machine.files import read_text
 from .commands import run_command
@@ -99,8 +99,10 @@ def _check(options: t.Mapping[str, str], *, is_running: bool, seconds: float) ->
     """Run one fencing check with the member's current settings, and a timeout of ``seconds``."""
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
-    places = Places.of(environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR"))
-    convert = functools.partial(on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
+    places = DataDirectories.of(
+        environment.get("ETCD_DATA_DIR") or options["data_dir"], environment.get("ETCD_WAL_DIR")
+    )
+    convert = functools.partial(path_on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
     return check(options["service"], *places, environment, convert, is_running=is_running, seconds=seconds)
 
 

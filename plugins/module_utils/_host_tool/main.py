@@ -46,9 +46,9 @@ def main(arguments: t.Sequence[str]) -> int:
         backup.main(arguments)
         return 0
     if subcommand == "copy-binaries":
-        from .._backup.snapshot.binaries import programs_of
+        from .._backup.snapshot.binaries import instance_binaries
 
-        programs_of(arguments[1])
+        instance_binaries(arguments[1])
         return 0
     sys.stderr.write(_USAGE)
     return _EXIT_USAGE

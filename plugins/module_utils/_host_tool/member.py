@@ -11,7 +11,7 @@ import os
 import traceback
 import typing as t
 
-from .._backup.snapshot.binaries import variables_in
+from .._backup.snapshot.binaries import read_variables
 
 # The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
 from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
@@ -19,7 +19,7 @@ from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
 from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
 from .._deployment.host_tool.launcher import read_options
-from .._rollout.absence import change_absence
+from .._rollout.absence import change_drain_state
 from .._rollout.local import build_context, run_locked
 from .commands import run_command
 
@@ -54,7 +54,7 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
     try:
         options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}
         context = build_context(options, run_command, read_connection(config_dir, os.environ))
-        result = run_locked(context, options, lambda: change_absence(context, options))
+        result = run_locked(context, options, lambda: change_drain_state(context, options))
     except QuorumError as error:
         return Outcome(error=str(error), temporary=bool(error.details.get("temporary")))
     except Exception as error:  # noqa: BLE001 - the caller must still start the members that it has already stopped
@@ -72,7 +72,7 @@ def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connec
     """
     login = environment
     if "ETCDCTL_USER" not in environment:
-        login = {**environment, **variables_in(os.path.join(config_dir, "backup.env"))}
+        login = {**environment, **read_variables(os.path.join(config_dir, "backup.env"))}
     user, colon, inline_password = login.get("ETCDCTL_USER", "").partition(":")
     password = login.get("ETCDCTL_PASSWORD", inline_password if colon else None)
     if user and password is None:

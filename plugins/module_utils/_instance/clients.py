@@ -58,12 +58,12 @@ def observe_clients(
     server_ports = _list_client_ports(inner.environment)
     ports = server_ports | _list_client_ports(process.environment)
     ports |= _list_ports(url for member in members for url in member.client_urls)
-    server_links = set(_process.files(process.pid, root=root))
+    server_links = set(_process.open_files(process.pid, root=root))
     found = match_sockets(read_all_sockets(ports, root=root), namespace, server_links, server_ports, ports)
 
     local_clients = [client for _server, client in found.accepted if client is not None]
     local_sockets = [*local_clients, *found.outgoing, *found.acceptors.values()]
-    own_links = server_links | set(_process.files(os.getpid(), root=root))
+    own_links = server_links | set(_process.open_files(os.getpid(), root=root))
     owners = find_owners({socket.link for socket in local_sockets} - own_links, root=root)
     own_units = [service + suffix for suffix in _OWN_UNIT_SUFFIXES]
     own_links |= {link for link, owner in owners.items() if owner.unit in own_units}

@@ -14,9 +14,9 @@ from .._client.client import Client
 from .._client.client import connect as connect_to
 from .._client.transport import Connection
 from .._core.errors import DataError, InvalidInput, ServiceError
-from .._core.model import Keeper, ObservedProcess, RunCommand, fill
+from .._core.model import ObservedProcess, RunCommand, Supervisor, fill
 from .._core.settings.etcdctl_wrapper import Command
-from .._core.settings.unit import on_host
+from .._core.settings.unit import path_on_host
 from .._deployment import containers as _containers
 from .._deployment.files import ENVIRONMENT, RELEASE, Files
 from .._deployment.host_tool.installer import HostTool
@@ -71,7 +71,7 @@ class DesiredServer(t.NamedTuple):
     unit: str
 
 
-def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
+def instance_from_params(params: t.Mapping[str, t.Any]) -> Instance:
     """Build the instance from the module options of ``instance_spec``."""
     return fill(
         Instance,
@@ -86,7 +86,7 @@ def instance_of(params: t.Mapping[str, t.Any]) -> Instance:
     )
 
 
-def owner_of(params: t.Mapping[str, t.Any]) -> Owner:
+def owner_from_params(params: t.Mapping[str, t.Any]) -> Owner:
     """Return the owner of the instance's data, from the module options of ``instance_spec`` and ``group``.
 
     With a Procfile, the owner is the current user.
@@ -96,7 +96,7 @@ def owner_of(params: t.Mapping[str, t.Any]) -> Owner:
     return Owner(params["owner"], params["group"] or params["owner"])
 
 
-def service_of(instance: Instance, run: RunCommand) -> Service:
+def build_service(instance: Instance, run: RunCommand) -> Service:
     """Return the service that runs the instance: a Procfile entry, or else an adoptable systemd service.
 
     :raises InvalidInput: the directory of the Procfile is not set.
@@ -112,14 +112,14 @@ def service_of(instance: Instance, run: RunCommand) -> Service:
     return ProcfileService(instance.procfile_dir, instance.service, run, instance.runner)
 
 
-def engine_of(instance: Instance, run: RunCommand) -> _containers.Engine | None:
+def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | None:
     """Return the container engine of the instance, or ``None`` if it does not run in a container."""
     return _containers.Engine(instance.deployment, run) if instance.deployment in _containers.ENGINES else None
 
 
-def files_of(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
+def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
     """Return the ``Files`` object of the instance. ``owner`` is needed to select the image of a container."""
-    engine = engine_of(instance, run)
+    engine = build_engine(instance, run)
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
         commands = {"command": _build_etcdctl_wrapper(instance), "guard": _build_package_guard(instance)}
@@ -161,12 +161,12 @@ def process_observer(service: Service) -> t.Callable[[int], ObservedProcess | No
     return service.observe if isinstance(service, AdoptableService) else _process.observe
 
 
-def paths_of(instance: Instance, unit: str) -> t.Callable[[str], str]:
+def host_path_mapper(instance: Instance, unit: str) -> t.Callable[[str], str]:
     """Return a function that converts a path as the server of ``unit`` sees it to an absolute path on this host."""
-    return lambda path: on_host(unit, os.path.join(instance.working_dir, path))
+    return lambda path: path_on_host(unit, os.path.join(instance.working_dir, path))
 
 
-def places_of_data(
+def find_data_directories(
     instance: Instance, service: Service, environment: t.Mapping[str, str] | None, process: ObservedProcess | None
 ) -> tuple[str, str | None]:
     """Return the absolute data directory and WAL directory of a server. The latter is ``None`` unless it is set.
@@ -175,7 +175,7 @@ def places_of_data(
     settings of an unmanaged unit, or the instance's ``data_dir``.
     """
     if process is not None and (process.environment or process.executable):
-        return _process.data_of(process)
+        return _process.data_directories(process)
     if environment is None and isinstance(service, AdoptableService):
         environment = service.environment()
     environment = environment or {}
@@ -206,7 +206,7 @@ def connector(
             return connect_to(endpoint, connection, transport=transport)
         present, planned = _current_server(instance, run), [desired] if desired is not None else []
         if present and connection.validate_certs:
-            endpoint = verifiable_url(endpoint, present[0].environment, paths_of(instance, present[0].unit))
+            endpoint = verifiable_url(endpoint, present[0].environment, host_path_mapper(instance, present[0].unit))
         try:
             own = _with_credentials(connection, instance, [*present, *planned])
             return connect_to(endpoint, own, transport=transport)
@@ -224,12 +224,12 @@ def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
     The environment comes from ``etcd.env``, or from the running process if that file does not exist.
     """
     try:
-        files = files_of(instance, run)
+        files = build_files(instance, run)
         text = files.read(ENVIRONMENT)
     except DataError:
         return []
     environment = _process_settings(instance, run) if text is None else files.parse(text)
-    return [DesiredServer(environment, service_of(instance, run).unit() or "")]
+    return [DesiredServer(environment, build_service(instance, run).unit() or "")]
 
 
 def _with_credentials(connection: Connection, instance: Instance, sources: t.Iterable[DesiredServer]) -> Connection:
@@ -240,7 +240,7 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
     """
 
     def file(server: DesiredServer, name: str) -> str | None:
-        path = paths_of(instance, server.unit)(server.environment.get(name, ""))
+        path = host_path_mapper(instance, server.unit)(server.environment.get(name, ""))
         return path if server.environment.get(name) and os.access(path, os.R_OK) else None
 
     own = connection
@@ -258,7 +258,7 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
 
 def _process_settings(instance: Instance, run: RunCommand) -> dict[str, str]:
     """Return the settings of the instance's running server, or an empty dictionary if it is not running."""
-    service = service_of(instance, run)
+    service = build_service(instance, run)
     process = process_observer(service)(service.observed().main_pid)
     return process.environment if process is not None else {}
 
@@ -275,7 +275,7 @@ class RunningServer(t.NamedTuple):
 
     unit: str
     data_dir: str = ""
-    keeper: Keeper | None = None
+    keeper: Supervisor | None = None
 
 
 def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
@@ -287,7 +287,7 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
     """
     contained = data_in_containers()
     running: list[RunningServer] = []
-    foreign: list[Keeper | None] = []
+    foreign: list[Supervisor | None] = []
     for pid, unit in _process.servers().items():
         part = find_owning_product(pid)
         if part is not None:
@@ -308,7 +308,7 @@ def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
     return sorted(running, key=lambda server: server[:2])
 
 
-def instance_that_runs(instance: Instance, servers: t.Sequence[RunningServer]) -> Instance:
+def match_running_server(instance: Instance, servers: t.Sequence[RunningServer]) -> Instance:
     """Return the instance adjusted to the service name and directories of the machine's only running server.
 
     Return the instance unchanged unless there is exactly one server.

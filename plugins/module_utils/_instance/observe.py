@@ -17,10 +17,10 @@ import time
 import typing as t
 
 from .._backup.schedule import Schedule
-from .._backup.snapshot.files import is_whole
-from .._backup.snapshot.stored_note import Stored, note_of, stored
-from .._backup.wal_archive.pieces import intact, restorable
-from .._backup.wal_archive.stored import Kept, State, kept_clusters, state_by
+from .._backup.snapshot.files import is_intact
+from .._backup.snapshot.stored_note import StoreOutcome, note_path, read_store_outcome
+from .._backup.wal_archive.pieces import intact_chains, restorable
+from .._backup.wal_archive.stored import ClusterBackups, State, list_cluster_backups, state_at
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
@@ -40,18 +40,18 @@ from .._core.model import (
     ObservedRelease,
     ObservedService,
     RunCommand,
-    version_of,
+    server_version,
 )
 from .._core.settings import environment as _environment
-from .._core.settings.flags import variable_of
+from .._core.settings.flags import variable_for_flag
 from .._core.settings.unit import is_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.catching_up import failed_to_publish, stuck_term
-from .._data_directory.datadir import damage
+from .._data_directory.datadir import find_damage_message
 from .._deployment import containers as _containers
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
-from .._deployment.relocation import Places, interrupted_origin, moved_by_hand, planned
+from .._deployment.relocation import DataDirectories, find_manual_move, original_directories_during_adoption, plan_moves
 from .._deployment.server_log import fatal_error
 from .._deployment.service import Service
 from .._deployment.startup_files import outdated
@@ -70,7 +70,15 @@ from . import performance as _performance
 from .clients import observe_clients
 from .fencing import check as _fence
 from .fencing.watcher import has_fencing, observe_watcher
-from .instance import Instance, engine_of, files_of, paths_of, places_of_data, process_observer, service_of
+from .instance import (
+    Instance,
+    build_engine,
+    build_files,
+    build_service,
+    find_data_directories,
+    host_path_mapper,
+    process_observer,
+)
 from .tls.certificates import Reader, observed_certificates
 
 _FENCE_TIMEOUT_SECONDS = 2.0
@@ -79,7 +87,7 @@ _MAX_WAL_NEIGHBOURS = 3
 _LOG_MARGIN_SECONDS = 2.0  # journal lines from just before the change of the WAL directory are included
 
 
-class BackupPlace(t.NamedTuple):
+class BackupQuery(t.NamedTuple):
     """The backups to observe: the backups of ``cluster`` in ``directory``.
 
     ``digest`` is the digest of the desired backup timer. With ``verifies``, the content of the newest snapshot is
@@ -101,7 +109,7 @@ class _Backups(t.NamedTuple):
     """
 
     kept: tuple[ObservedBackup, ...] = ()
-    note: Stored = Stored()
+    note: StoreOutcome = StoreOutcome()
     problem: str = ""
 
 
@@ -115,7 +123,7 @@ def observe(
     package: str = "",
     tls_files: t.Mapping[str, str] | None = None,
     last_entry: bool = False,
-    backup: BackupPlace | None = None,
+    backup: BackupQuery | None = None,
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
 ) -> ObservedHost:
@@ -136,20 +144,20 @@ def observe(
     :param ports: the TCP ports that the firewall must allow.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
     """
-    service = service_of(instance, run)
+    service = build_service(instance, run)
     state = service.observed()
     files, hidden = _observe_files(instance, service, run)
     files = _with_proxy(files, instance, run)
     process = process_observer(service)(state.main_pid)
-    engine = engine_of(instance, run)
+    engine = build_engine(instance, run)
     if engine is None:
         releases = _observe_releases(instance, files, process, run, version, release_path)
         process = _with_release_path(releases, process, files.release)
     else:
         images = _repository_images(instance, engine)
         releases = _image_releases(images)
-        process = _with_image_name(images, process, files_of(instance, run).release() if not hidden else None)
-    on_host = paths_of(instance, files.unit or "")
+        process = _with_image_name(images, process, build_files(instance, run).release() if not hidden else None)
+    on_host = host_path_mapper(instance, files.unit or "")
     if process is not None:
         files_changed = outdated(process.environment, on_host)
         process = dataclasses.replace(
@@ -159,7 +167,7 @@ def observe(
     # data.
     local = _observe_local(process, connect) if process else None
     untrusted = _untrusted_peers(process, local, tls_files or {}, on_host) if process and local else {}
-    upgrades = _may_upgrade_minor(version_of(local, process, files, releases), Version.parse_or_none(version))
+    upgrades = _may_upgrade_minor(server_version(local, process, files, releases), Version.parse_or_none(version))
     unhealthy = local is None or not local.healthy
     data = _observe_data(
         instance,
@@ -169,7 +177,7 @@ def observe(
         v2_requests=upgrades,
         reads_log=last_entry or files.bootstrap is not None or unhealthy,
         finds_prepared=last_entry,
-        desired=Places.of(instance.data_dir, wal_dir) if wal_dir else None,
+        desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
     )
     if unhealthy and data.initialised:
         state, data = _with_logged_causes(service, state, data)
@@ -177,7 +185,7 @@ def observe(
         free = min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
         database = os.path.join(data.path, "member", "snap", "db")
         size = os.path.getsize(database) if os.path.isfile(database) else 0
-        data = dataclasses.replace(data, held=_datadir.is_held(data.path), free=free, size=size)
+        data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), free=free, size=size)
     if not data.initialised or data.unused:
         places = (instance.data_dir, wal_dir, data.path, data.wal_path)
         data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
@@ -185,8 +193,8 @@ def observe(
         data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
     if wal_dir and data.initialised:
         with contextlib.suppress(OSError):  # only root may read the directories
-            present, desired = Places(data.path, data.wal_path), Places.of(instance.data_dir, wal_dir)
-            moves = planned(present, desired, os.path.join(instance.config_dir, PREVIOUS))
+            present, desired = DataDirectories(data.path, data.wal_path), DataDirectories.of(instance.data_dir, wal_dir)
+            moves = plan_moves(present, desired, os.path.join(instance.config_dir, PREVIOUS))
             data = dataclasses.replace(data, moves=moves)
     if hidden:
         data = dataclasses.replace(data, problem=" ".join((*hidden, data.problem)).strip())
@@ -251,7 +259,7 @@ def _observe_fence(
         data.path,
         data.wal_path,
         files.environment or {},
-        paths_of(instance, files.unit or ""),
+        host_path_mapper(instance, files.unit or ""),
         is_running=process is not None,
         seconds=_FENCE_TIMEOUT_SECONDS,
     )
@@ -288,19 +296,19 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
     return tuple(names[:_MAX_WAL_NEIGHBOURS])
 
 
-def _read_backups(instance: Instance, wanted: BackupPlace, own_ids: t.Sequence[str]) -> _Backups:
+def _read_backups(instance: Instance, wanted: BackupQuery, own_ids: t.Sequence[str]) -> _Backups:
     """Read the backup directory in a child process, because it may be on a network share that hangs."""
-    note = note_of(wanted.directory, wanted.cluster, instance.config_dir)
+    note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
     try:
         return read_in_child(
-            wanted.directory, lambda: _Backups(tuple(_summarize_backups(wanted, own_ids)), stored(note))
+            wanted.directory, lambda: _Backups(tuple(_summarize_backups(wanted, own_ids)), read_store_outcome(note))
         )
     except Unresponsive as error:
         return _Backups(problem=str(error))
 
 
 def _observe_backup(
-    instance: Instance, run: RunCommand, wanted: BackupPlace, backups: _Backups
+    instance: Instance, run: RunCommand, wanted: BackupQuery, backups: _Backups
 ) -> ObservedBackup | None:
     """Return the first of these backups, combined with the state of the backup timer and of the last upload.
 
@@ -323,32 +331,35 @@ def _observe_backup(
     )
 
 
-def _summarize_backups(wanted: BackupPlace, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
+def _summarize_backups(wanted: BackupQuery, own_ids: t.Sequence[str]) -> list[ObservedBackup]:
     """Return a summary of the backups of each cluster that has had the wanted name.
 
     The host's own cluster, which has one of the ``own_ids``, comes first. The other clusters follow, newest first.
     """
     return sorted(
-        (_summarize_cluster_backups(cluster, wanted) for cluster in kept_clusters(wanted.directory, wanted.cluster)),
+        (
+            _summarize_cluster_backups(cluster, wanted)
+            for cluster in list_cluster_backups(wanted.directory, wanted.cluster)
+        ),
         key=lambda backup: (not set(own_ids).isdisjoint(backup.identity.ids), backup.time),
         reverse=True,
     )
 
 
-def _summarize_cluster_backups(kept: Kept, wanted: BackupPlace) -> ObservedBackup:
+def _summarize_cluster_backups(kept: ClusterBackups, wanted: BackupQuery) -> ObservedBackup:
     """Summarize the backups of one cluster: its newest snapshot, and the points in time that can be restored.
 
     If verification is wanted, damaged snapshots are listed and skipped until an intact snapshot is found.
     """
     all_chains, newest_first = kept.chains, list(kept.snapshots)
     damaged = []
-    while wanted.verifies and newest_first and not is_whole(newest_first[0].path):
+    while wanted.verifies and newest_first and not is_intact(newest_first[0].path):
         damaged.append(newest_first.pop(0).path)
     newest = newest_first[0] if newest_first else None
     state = State()
     if wanted.moment:
-        all_chains = intact(all_chains, newest_first, wanted.moment)
-        state = state_by(all_chains, wanted.moment)
+        all_chains = intact_chains(all_chains, newest_first, wanted.moment)
+        state = state_at(all_chains, wanted.moment)
     shown = ("path", "member", "time", "revision", "size", "version", "proven")
     return ObservedBackup(
         **{name: getattr(newest, name) for name in shown if newest is not None},
@@ -367,7 +378,7 @@ def _summarize_cluster_backups(kept: Kept, wanted: BackupPlace) -> ObservedBacku
 
 def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tuple[ObservedFiles, list[str]]:
     """Return the observed state of the instance's files, and an error message for each unreadable file."""
-    files = files_of(instance, run)
+    files = build_files(instance, run)
     try:
         return dataclasses.replace(files.observed(), unit=service.unit()), []
     except DataError:
@@ -423,7 +434,7 @@ def _observe_releases(
             named = Version.parse_or_none(os.path.basename(path))
             starts = str(named) == version or not (version or running)
             doubtful = named is None or (starts and os.path.realpath(program) != running)
-            actual = Version.parse_or_none(_containers.Programs(None, run).version(path)) if doubtful else named
+            actual = Version.parse_or_none(_containers.ReleaseBinaries(None, run).version(path)) if doubtful else named
             releases.append(ObservedRelease(path, "" if actual is None else str(actual), has_trusted_files(path)))
     return tuple(releases)
 
@@ -532,9 +543,9 @@ def _observe_data(
     v2_requests: bool = False,
     reads_log: bool = False,
     finds_prepared: bool = False,
-    desired: Places | None = None,
+    desired: DataDirectories | None = None,
 ) -> ObservedData:
-    """Return the observed state of the member's data, in the directories that ``places_of_data`` finds.
+    """Return the observed state of the member's data, in the directories that ``find_data_directories`` finds.
 
     If a person has moved the data to the ``desired`` directories, it is observed there. If that data may be outdated,
     the result has a move with a ``problem`` instead.
@@ -543,13 +554,13 @@ def _observe_data(
     :param reads_log: read the index of the last WAL entry.
     :param finds_prepared: without data in the data directory, observe the staging directory of a restore.
     """
-    path, wal = places_of_data(instance, service, files.environment, process)
+    path, wal = find_data_directories(instance, service, files.environment, process)
     if process is None and files.environment is None and files.previous:
         # Until an adoption that moves the data has finished, the original directories contain all of the data.
-        path, wal = interrupted_origin(Files(instance.config_dir)) or (path, wal)
+        path, wal = original_directories_during_adoption(Files(instance.config_dir)) or (path, wal)
     found = None
     if desired is not None and files.environment is not None:
-        found = moved_by_hand(Places.of(path, wal), desired, running=process is not None)
+        found = find_manual_move(DataDirectories.of(path, wal), desired, running=process is not None)
     if found is not None and not found.doubt:
         path, wal = found.places
     data = _datadir.observe(path, wal_path=wal, last_index=reads_log, v2_requests=v2_requests)
@@ -557,7 +568,7 @@ def _observe_data(
         return dataclasses.replace(data, moves=(DataMove(path, found.places.data, problem=found.doubt),))
     if finds_prepared and not data.initialised:
         # A restore may have been interrupted between moving the previous data aside and moving the new data in.
-        prepared = _datadir.observe(_datadir.beside(path), last_index=True)
+        prepared = _datadir.observe(_datadir.staging_path(path), last_index=True)
         return prepared if prepared.initialised else data
     return data
 
@@ -573,7 +584,9 @@ def _with_logged_causes(
     log = service.log(since=changed - _LOG_MARGIN_SECONDS, lines=_MAX_LOG_LINES) if changed else ()
     return (
         dataclasses.replace(state, error="" if state.main_pid else fatal_error(log)),
-        dataclasses.replace(data, damage=damage(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0),
+        dataclasses.replace(
+            data, damage=find_damage_message(log), stuck_term=stuck_term(data) if failed_to_publish(log) else 0
+        ),
     )
 
 
@@ -595,7 +608,7 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
 
 def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:
     """Return the TLS ``files`` whose setting names start with ``prefix``, keyed by environment variable name."""
-    return {variable_of(name): path for name, path in files.items() if name.startswith(prefix)}
+    return {variable_for_flag(name): path for name, path in files.items() if name.startswith(prefix)}
 
 
 def _untrusted_peers(
@@ -610,4 +623,4 @@ def _untrusted_peers(
     if not (renamed or process.outdated) or not local.members or local.status is None:
         return {}
     peers = [member for member in local.members if member.id != local.status.member_id]
-    return _performance.untrusted(peers, environment, on_host)
+    return _performance.check_peer_tls(peers, environment, on_host)

@@ -16,13 +16,13 @@ import typing as t
 from .._client.client import Client, connect
 from .._client.gateway import GatewayTransport
 from .._client.transport import Connection
-from .._core.duration import time_of
+from .._core.duration import find_json_time
 from .._core.errors import ClientError, InvalidInput, QuorumError, Unauthenticated
-from .._core.finding import LEADER_CHANGES, Metrics, ObservedPeer, ObservedPerformance
+from .._core.finding import LEADER_CHANGES_PER_HOUR, Metrics, ObservedPeer, ObservedPerformance
 from .._core.model import Member, ObservedHost
 from .._deployment.service import Service
 from .._machine.files import read_text
-from .._machine.progress import processor_times
+from .._machine.progress import cpu_times
 from .._machine.waiting import in_parallel
 from .tls.peer_connection import peer_connection
 
@@ -119,7 +119,7 @@ _PROBE_PATH = "/raft/probing"
 _PROBE_REQUESTS = 3
 
 
-def untrusted(
+def check_peer_tls(
     peers: t.Iterable[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> dict[str, str]:
     """Return why a server with this environment could not establish TLS connections to its peers, by member name.
@@ -192,7 +192,7 @@ def _time_request(transport: GatewayTransport) -> tuple[float, float]:
     text = transport.get(_PROBE_PATH)[1]
     round_trip = time.monotonic() - began
     middle = sent + round_trip / 2
-    return round_trip, (time_of(text, "Now") or middle) - middle
+    return round_trip, (find_json_time(text, "Now") or middle) - middle
 
 
 # --- Metrics ---
@@ -232,11 +232,11 @@ def measure(
     peers = [member for member in local.members or () if member.id != own_id]
     try:
         with contextlib.closing(connect(local.endpoint)) as client:
-            before, earlier = _metrics(client), processor_times(process.pid)
+            before, earlier = _metrics(client), cpu_times(process.pid)
             end = time.monotonic() + MEASUREMENT_SECONDS
             answers = probe(peers, process.environment, on_host)
             time.sleep(max(end - time.monotonic(), 0))
-            times = processor_times(process.pid).since(earlier)
+            times = cpu_times(process.pid).since(earlier)
             after = _metrics(client)
     except QuorumError:
         return None
@@ -268,7 +268,7 @@ def _leader_changes(metrics: Metrics, service: Service) -> int:
     running for more than an hour.
     """
     ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
-    if ever <= LEADER_CHANGES or metrics.time - metrics.series[_START_TIME_SERIES] <= _HOUR_SECONDS:
+    if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= _HOUR_SECONDS:
         return max(ever, 0)
     lines = service.log(since=metrics.time - _HOUR_SECONDS, lines=_MAX_LOG_LINES)
     return sum(_LEADER_CHANGE.search(line) is not None for line in lines)

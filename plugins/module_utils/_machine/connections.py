@@ -64,17 +64,17 @@ def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> 
 
 def read_all_sockets(ports: t.Collection[int], *, root: str = "/proc") -> dict[str, list[Socket]]:
     """Return the result of ``read_sockets`` for each network namespace, such as those of containers."""
-    pids = {read_network_namespace(pid, root=root): pid for pid in reversed(_process.every(root=root))}
+    pids = {read_network_namespace(pid, root=root): pid for pid in reversed(_process.all_pids(root=root))}
     return {namespace: read_sockets(pid, ports, root=root) for namespace, pid in pids.items() if namespace}
 
 
 def find_owners(links: t.AbstractSet[str], *, root: str = "/proc") -> dict[str, SocketOwner]:
     """Return the owner of each socket, by link. Of the processes that share a socket, the lowest PID is the owner."""
     owners: dict[str, SocketOwner] = {}
-    for pid in _process.every(root=root):
+    for pid in _process.all_pids(root=root):
         if len(owners) == len(links):
             break
-        owned = [link for link in _process.files(pid, root=root) if link in links and link not in owners]
+        owned = [link for link in _process.open_files(pid, root=root) if link in links and link not in owners]
         if owned:
             owners.update(dict.fromkeys(owned, _describe_process(pid, root)))
     return owners

@@ -12,8 +12,8 @@ import tempfile
 import time
 import typing as t
 
-from .._core.finding import LOG_WRITE
-from .files import existing_directory
+from .._core.finding import MAX_WAL_WRITE_SECONDS
+from .files import nearest_existing_directory
 
 _WRITE_BLOCK = b"\0" * 2300
 _FILE_SIZE_BYTES = 22 << 20
@@ -37,7 +37,7 @@ def time_writes(path: str) -> WriteTimes | None:
 
     Return ``None`` if the test file cannot be written. The file has no name, so a killed process leaves nothing behind.
     """
-    directory = existing_directory(path)
+    directory = nearest_existing_directory(path)
     times: list[float] = []
     try:
         with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
@@ -63,5 +63,5 @@ def _has_enough_samples(times: t.Sequence[float], seconds: float) -> bool:
         return True
     if len(times) < _MIN_WRITES or seconds < _MIN_DURATION_SECONDS:
         return False
-    slow, expected = sum(duration > LOG_WRITE for duration in times), len(times) / 100
+    slow, expected = sum(duration > MAX_WAL_WRITE_SECONDS for duration in times), len(times) / 100
     return not slow or abs(slow - expected) > 1.5 * math.sqrt(expected)

@@ -19,7 +19,7 @@ import typing as t
 from .._core.errors import DataError, QuorumError, Refused
 from .waiting import Waiting
 
-PAUSE = 0.1
+LOCK_POLL_SECONDS = 0.1
 
 _PERMISSION_REMEDY = (
     "Run as a user who may do this (become: true). If that is root, check whether the file or directory is immutable "
@@ -84,7 +84,7 @@ def list_directory(directory: str) -> list[str]:
         return []
 
 
-def names_in(directory: str) -> list[str]:
+def list_directory_strict(directory: str) -> list[str]:
     """Return the sorted names in a directory, or an empty list if the directory does not exist.
 
     :raises OSError: the directory exists but cannot be read.
@@ -95,14 +95,14 @@ def names_in(directory: str) -> list[str]:
         return []
 
 
-def existing_directory(path: str) -> str:
+def nearest_existing_directory(path: str) -> str:
     """Return ``path`` if it is a directory, or else its nearest ancestor that is a directory."""
     while not os.path.isdir(path) and path != os.path.dirname(path):
         path = os.path.dirname(path)
     return path
 
 
-def written_at(path: str, *, follow: bool = True) -> float:
+def modification_time(path: str, *, follow: bool = True) -> float:
     """Return the modification time (mtime) of a file in seconds since the epoch, or 0 if it cannot be read.
 
     :param follow: whether to follow a symbolic link.
@@ -124,7 +124,7 @@ def inode_change_time(path: str) -> float:
         return 0.0
 
 
-def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
+def write_atomically(path: str, content: str | bytes, mode: int, *, errors: str = "strict") -> None:
     """Create or replace a file atomically, and sync it so that the change survives a crash of the machine.
 
     :param errors: the error handler for encoding a string as UTF-8, such as ``surrogateescape``.
@@ -136,7 +136,7 @@ def write_whole(path: str, content: str | bytes, mode: int, *, errors: str = "st
         with open(descriptor, "wb") as file:
             file.write(content if isinstance(content, bytes) else content.encode(errors=errors))
             os.fchmod(file.fileno(), mode)
-        move_whole(temporary, path)
+        move_atomically(temporary, path)
     except OSError:
         remove_file(temporary)
         raise
@@ -157,7 +157,7 @@ def remove_file(path: str) -> None:
         os.unlink(path)
 
 
-def remove_whole(path: str) -> None:
+def remove_path(path: str) -> None:
     """Remove a file, a symbolic link, or a directory with its content. A missing path is not an error.
 
     :raises OSError: the path cannot be removed.
@@ -168,7 +168,7 @@ def remove_whole(path: str) -> None:
         remove_file(path)
 
 
-def move_whole(path: str, target: str) -> None:
+def move_atomically(path: str, target: str) -> None:
     """Rename a complete file to ``target``, and sync the file and the target's directory to survive a crash."""
     sync(path)
     os.replace(path, target)
@@ -176,21 +176,21 @@ def move_whole(path: str, target: str) -> None:
 
 
 def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") -> None:
-    """Replace a file like ``write_whole``, or overwrite it in place if the file is a mount point.
+    """Replace a file like ``write_atomically``, or overwrite it in place if the file is a mount point.
 
     Container engines bind-mount single files, which cannot be replaced by a rename.
 
     :raises OSError: the file could not be written.
     """
     try:
-        write_whole(path, text, mode, errors=errors)
+        write_atomically(path, text, mode, errors=errors)
     except OSError as error:
         if error.errno != errno.EBUSY:
             raise
-        write_over(path, text.encode(errors=errors))
+        overwrite_in_place(path, text.encode(errors=errors))
 
 
-def write_over(path: str, data: bytes) -> None:
+def overwrite_in_place(path: str, data: bytes) -> None:
     """Overwrite an existing file in place, without emptying it first.
 
     A killed run leaves at most some trailing blank lines.
@@ -214,7 +214,7 @@ def sync(path: str) -> None:
 
 
 @contextlib.contextmanager
-def held(path: str, *, limit: float | None = None) -> t.Iterator[None]:
+def file_lock(path: str, *, limit: float | None = None) -> t.Iterator[None]:
     """Hold an exclusive ``flock`` on a directory or file during a ``with`` block. A missing file is created.
 
     Wait for the lock up to ``limit`` seconds, or forever if ``limit`` is ``None``. The kernel releases the lock if the
@@ -236,7 +236,7 @@ def held(path: str, *, limit: float | None = None) -> t.Iterator[None]:
 
 
 @contextlib.contextmanager
-def changing(path: str, done: str, kind: type[QuorumError] = Refused) -> t.Iterator[None]:
+def reporting_os_errors(path: str, done: str, kind: type[QuorumError] = Refused) -> t.Iterator[None]:
     """Convert an ``OSError`` or ``UnicodeError`` in a ``with`` block to an error of type ``kind`` with a remedy.
 
     :param done: the past participle for the message "``path`` cannot be ...", such as ``written``.
@@ -265,7 +265,7 @@ def verify_free(
     return free
 
 
-def no_space(path: str, target: str) -> DataError:
+def no_space_error(path: str, target: str) -> DataError:
     """Build the error for a file that does not fit on the host at ``target``, in Ansible's temporary directory."""
     return DataError(
         f"{path} cannot be copied to {os.path.dirname(target.rstrip('/'))}: No space left on device.",
@@ -280,4 +280,4 @@ def _wait_for_lock(handle: int, waiting: Waiting) -> None:
         except BlockingIOError:
             if waiting.is_over(time.monotonic()):
                 raise
-        time.sleep(PAUSE)
+        time.sleep(LOCK_POLL_SECONDS)

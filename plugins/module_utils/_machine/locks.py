@@ -16,7 +16,7 @@ import re
 import time
 import typing as t
 
-from .files import PAUSE, held, list_directory, read_text
+from .files import LOCK_POLL_SECONDS, file_lock, list_directory, read_text
 from .waiting import Waiting
 
 LOCK_DIRECTORY = "/run/quorum.etcd-locks"
@@ -34,7 +34,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
     :raises OSError: the lock cannot be taken.
     """
     if os.geteuid() != 0:
-        with held(directory, limit=limit):
+        with file_lock(directory, limit=limit):
             yield
         return
     waiting = Waiting(directory, time.monotonic(), float("inf") if limit is None else limit)
@@ -43,7 +43,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
         stack.callback(os.close, descriptor)
         status = os.fstat(descriptor)
         os.makedirs(LOCK_DIRECTORY, 0o700, exist_ok=True)
-        stack.enter_context(held(os.path.join(LOCK_DIRECTORY, f"{status.st_dev}-{status.st_ino}"), limit=limit))
+        stack.enter_context(file_lock(os.path.join(LOCK_DIRECTORY, f"{status.st_dev}-{status.st_ino}"), limit=limit))
         # Earlier releases of the collection lock only the directory itself.
         while not _try_lock(descriptor):
             if not _is_locked_by_root(status):
@@ -51,7 +51,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
                 break
             if waiting.is_over(time.monotonic()):
                 raise BlockingIOError(f"{directory} is locked")
-            time.sleep(PAUSE)
+            time.sleep(LOCK_POLL_SECONDS)
         try:
             yield
         finally:

@@ -13,8 +13,8 @@ import os
 import re
 import typing as t
 
-from .._core.settings.container_mappings import volume_of
-from .files import names_in, read_text
+from .._core.settings.container_mappings import containing_volume
+from .files import list_directory_strict, read_text
 
 _OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
 
@@ -38,7 +38,7 @@ def host_path(pid: int, path: str) -> str:
     )
     # Try volume paths last: an engine may mount a host directory there only while the container runs.
     for candidate in sorted(
-        host_path_candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(volume_of(found))
+        host_path_candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(containing_volume(found))
     ):
         try:
             if os.path.samefile(candidate, f"/proc/{pid}/root{path}"):
@@ -130,7 +130,7 @@ def _fstab_mount_points(path: str) -> set[str]:
 
 def _unit_mount_points(root: str) -> set[str]:
     """Return the mount points of all mount units. systemd requires the name of such a unit to be its escaped path."""
-    names = {name for directory in _UNIT_DIRECTORIES for name in names_in(os.path.join(root, directory))}
+    names = {name for directory in _UNIT_DIRECTORIES for name in list_directory_strict(os.path.join(root, directory))}
     return {
         _unescape_unit_name(name[: -len(_MOUNT_UNIT_SUFFIX)]) for name in names if name.endswith(_MOUNT_UNIT_SUFFIX)
     }

@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from .._core.model import ObservedPolicy
-from .files import existing_directory, list_directory, read_text
+from .files import list_directory, nearest_existing_directory, read_text
 
 _SELINUX_ENFORCE_FILE = "sys/fs/selinux/enforce"
 # systemd keeps this link while the service is active.
@@ -36,7 +36,7 @@ def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str
         return None
     labels = {}
     for program in programs if enforce == "1" else ():
-        path = program if os.path.exists(program) else existing_directory(program)
+        path = program if os.path.exists(program) else nearest_existing_directory(program)
         with contextlib.suppress(OSError, IndexError):  # a file system without labels
             labels[path] = os.getxattr(path, _SELINUX_ATTRIBUTE).decode().rstrip("\0").split(":")[2]
     return ObservedPolicy(labels, _wal_neighbours(data_dir, log_dir) if enforce else (), trusts)

@@ -20,7 +20,7 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
-from .._core.address import ip_of, is_loopback, shown
+from .._core.address import is_loopback, parse_ip, without_credentials
 from .._core.model import Listener, ObservedProcess
 from .._core.settings.environment import redact
 from .._core.settings.flags import is_proxy, parse_flags
@@ -35,7 +35,7 @@ DELETED_SUFFIX = " (deleted)"
 _PASSWORD_FLAG = re.compile("-+discovery-password")
 _PASSWORD = re.compile(r"(?s)(?<=^-discovery-password=).+|(?<=^--discovery-password=).+")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
-PROGRAM = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
+ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
 _PROXY_COMMANDS = {"gateway", "grpc-proxy"}
 _PROXY_VARIABLES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
 
@@ -101,7 +101,7 @@ def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
     direct = is_loopback(host) or _no_proxy_covers_peers(
         variables.get("NO_PROXY") or variables.get("no_proxy", ""), host
     )
-    return "" if direct else shown(proxy)
+    return "" if direct else without_credentials(proxy)
 
 
 def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
@@ -109,7 +109,7 @@ def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
 
     An entry that matches only ``host`` itself does not count.
     """
-    ip = ip_of(host)
+    ip = parse_ip(host)
     for entry in no_proxy.lower().replace(" ", "").split(","):
         if entry == "*":
             return True
@@ -124,12 +124,14 @@ def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
 
 
 def _settings(pid: int, root: str) -> dict[str, str]:
-    """Return the settings of a running etcd process by variable name, including secrets. See ``settings_of``."""
+    """Return the settings of a running etcd process by variable name, including secrets. See ``effective_settings``."""
     words, start = arguments(pid, root=root)[1:], working_directory(pid, root=root)
-    return settings_of(environment(pid, root=root), words, start, f"{root}/{pid}/root")
+    return effective_settings(environment(pid, root=root), words, start, f"{root}/{pid}/root")
 
 
-def settings_of(variables: t.Mapping[str, str], words: t.Sequence[str], start: str, inside: str = "") -> dict[str, str]:
+def effective_settings(
+    variables: t.Mapping[str, str], words: t.Sequence[str], start: str, inside: str = ""
+) -> dict[str, str]:
     """Return the settings that etcd uses with these environment variables and arguments, by variable name.
 
     Arguments override variables. If either names a configuration file, only the settings of that file apply.
@@ -157,7 +159,9 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
     if not path:
         path = "".join(arguments(pid, root=root)[:1])
     return (
-        PROGRAM.match(os.path.basename(path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path))
+        ETCD_BINARY_NAME.match(
+            os.path.basename(path[: -len(DELETED_SUFFIX)] if path.endswith(DELETED_SUFFIX) else path)
+        )
         is not None
     )
 
@@ -169,7 +173,7 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
     """
     return {
         pid: "" if in_container(pid, root=root) else systemd_unit(pid, root=root)
-        for pid in every(root=root)
+        for pid in all_pids(root=root)
         if is_etcd(pid, root=root) and not _is_proxy(pid, root)
     }
 
@@ -179,7 +183,7 @@ def _is_proxy(pid: int, root: str) -> bool:
     if not _PROXY_COMMANDS.isdisjoint(arguments(pid, root=root)[1:2]):
         return True
     # Only members have a WAL. Checking that first avoids a request to the controller for another instance's file.
-    has_wal = any(path.endswith(".wal") for path in files(pid, root=root))
+    has_wal = any(path.endswith(".wal") for path in open_files(pid, root=root))
     return not has_wal and is_proxy(_settings(pid, root))
 
 
@@ -215,12 +219,12 @@ def has_own_network(pid: int, *, root: str = "/proc") -> bool:
     return _read_link(f"{root}/{pid}/ns/net") not in ("", _read_link(f"{root}/self/ns/net"))
 
 
-def every(*, root: str = "/proc") -> list[int]:
+def all_pids(*, root: str = "/proc") -> list[int]:
     """Return the IDs of all processes in ascending order."""
     return sorted(int(name) for name in list_directory(root) if name.isdigit())
 
 
-def sockets_of(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int]]:
+def listening_sockets(*protocols: str, root: str = "/proc") -> dict[str, tuple[str, int]]:
     """Return the address and port of each listening socket of these protocols (``tcp``, ``udp``), IPv4 and IPv6.
 
     Only the network namespace of the current process is read. The keys have the form ``socket:[INODE]``, like the links
@@ -242,10 +246,10 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
     Sockets of processes that exit during the search are left out. For example, a member without its data starts and
     exits repeatedly.
     """
-    sockets = sockets_of("tcp", root=root)
+    sockets = listening_sockets("tcp", root=root)
     owners: dict[str, int] = {}
-    for pid in every(root=root) if sockets else ():
-        for inode in files(pid, root=root):
+    for pid in all_pids(root=root) if sockets else ():
+        for inode in open_files(pid, root=root):
             if inode in sockets:
                 owners.setdefault(inode, pid)
     found = {
@@ -255,7 +259,7 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
     unnamed = [inode for inode, listener in found.items() if not listener.program]
     if unnamed:
         time.sleep(_SOCKET_CLOSE_SECONDS)
-        left = sockets_of("tcp", root=root)
+        left = listening_sockets("tcp", root=root)
         found = {inode: listener for inode, listener in found.items() if inode in left or inode not in unnamed}
     return tuple(found.values())
 
@@ -265,14 +269,14 @@ def has_wal_open(pid: int, *, root: str = "/proc") -> bool:
 
     Also return true if the open files of the process cannot be read.
     """
-    paths = files(pid, root=root)
+    paths = open_files(pid, root=root)
     return not paths or any(path.endswith(".wal") for path in paths)
 
 
-def below(pid: int, *, root: str = "/proc") -> list[int]:
+def descendants(pid: int, *, root: str = "/proc") -> list[int]:
     """Return the PIDs of the descendants of a process, children first."""
     children: dict[int, list[int]] = {}
-    for other in every(root=root):
+    for other in all_pids(root=root):
         status = stat(other, root=root)
         if status is not None:
             children.setdefault(status.parent, []).append(other)
@@ -301,9 +305,9 @@ def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
 
     Ancestors of the process, such as a wrapper script, and its descendants are left out.
     """
-    unit, own = systemd_unit(pid, root=root), {pid, *ancestors(pid, root=root), *below(pid, root=root)}
+    unit, own = systemd_unit(pid, root=root), {pid, *ancestors(pid, root=root), *descendants(pid, root=root)}
     others = [
-        other for other in every(root=root) if unit and other not in own and systemd_unit(other, root=root) == unit
+        other for other in all_pids(root=root) if unit and other not in own and systemd_unit(other, root=root) == unit
     ]
     return sorted({words[0] for other in others for words in [arguments(other, root=root)] if words})
 
@@ -348,7 +352,7 @@ def working_directory(pid: int, *, root: str = "/proc") -> str:
     return _read_link(f"{root}/{pid}/cwd")
 
 
-def data_of(process: ObservedProcess) -> tuple[str, str | None]:
+def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
     """Return the absolute data directory and WAL directory of a running server, managed or not.
 
     The WAL directory is ``None`` unless the server has a separate setting for it.
@@ -379,7 +383,7 @@ def _command_and_unit(pid: int, root: str) -> tuple[str, str]:
     return _read(f"{root}/{pid}/comm").decode(errors="replace").strip(), systemd_unit(pid, root=root)
 
 
-def files(pid: int, *, root: str = "/proc") -> list[str]:
+def open_files(pid: int, *, root: str = "/proc") -> list[str]:
     """Return the link targets of a process's file descriptors: paths, and entries such as ``socket:[1]``."""
     return [_read_link(f"{root}/{pid}/fd/{name}") for name in list_directory(f"{root}/{pid}/fd")]
 

@@ -21,35 +21,37 @@ import typing as t
 
 from .waiting import Waiting
 
-PATIENCE = 300.0  # How long a process may make no progress. A low-priority process has to wait for all other processes.
+STALL_TIMEOUT_SECONDS = (
+    300.0  # How long a process may make no progress. A low-priority process has to wait for all other processes.
+)
 # Work per second (see measure_work) that does not count as progress: an idle process keeps its connections alive, and
 # an idle etcd server sends heartbeats.
-IDLE_WORK_PER_SECOND, IDLE_SERVER = 0.001, 0.1
+IDLE_WORK_PER_SECOND, IDLE_SERVER_WORK_PER_SECOND = 0.001, 0.1
 _POLL_SECONDS = 1.0
 
 
-def processor_time(pid: int) -> float:
+def cpu_seconds(pid: int) -> float:
     """Return the CPU time, user plus system, that a process has used, in seconds."""
     with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stream:
         user, system = stream.read().rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
-class ProcessorTimes(t.NamedTuple):
+class CpuTimes(t.NamedTuple):
     """The seconds that the threads of a process ``ran`` on a CPU, and ``waited`` for a CPU while runnable."""
 
     ran: float
     waited: float
 
-    def since(self, earlier: ProcessorTimes) -> ProcessorTimes:
+    def since(self, earlier: CpuTimes) -> CpuTimes:
         """Return how much both times have grown since an ``earlier`` reading, but at least zero.
 
         Threads that have exited since that reading are not counted.
         """
-        return ProcessorTimes(max(self.ran - earlier.ran, 0.0), max(self.waited - earlier.waited, 0.0))
+        return CpuTimes(max(self.ran - earlier.ran, 0.0), max(self.waited - earlier.waited, 0.0))
 
 
-def processor_times(pid: int, root: str = "/") -> ProcessorTimes:
+def cpu_times(pid: int, root: str = "/") -> CpuTimes:
     """Return the scheduler statistics of a process, summed over its threads. Both times are zero if unavailable."""
     threads = os.path.join(root, f"proc/{pid}/task")
     ran = waited = 0
@@ -58,7 +60,7 @@ def processor_times(pid: int, root: str = "/") -> ProcessorTimes:
             with contextlib.suppress(OSError), open(os.path.join(threads, thread, "schedstat"), "rb") as file:
                 numbers = file.read().split()
                 ran, waited = ran + int(numbers[0]), waited + int(numbers[1])
-    return ProcessorTimes(ran / 1e9, waited / 1e9)
+    return CpuTimes(ran / 1e9, waited / 1e9)
 
 
 def measure_work(pid: int) -> float:
@@ -68,7 +70,7 @@ def measure_work(pid: int) -> float:
     """
     done = 0.0
     with contextlib.suppress(OSError):  # the process has exited, or belongs to another user
-        done += processor_time(pid)
+        done += cpu_seconds(pid)
         counters = io_counters(pid)
         # Reads from memory-mapped files, such as databases, only appear in read_bytes.
         done += sum(counters[name] for name in ("rchar", "wchar", "read_bytes")) / 1e6
@@ -102,9 +104,9 @@ def _read_io_counters(pid: int) -> str:
         libc.setfsgid(os.getegid())
 
 
-def work_of_server(pid: int) -> float:
+def measure_server_work(pid: int) -> float:
     """Return ``measure_work`` a process plus the seconds that it has waited for a CPU, which is not a stall."""
-    return measure_work(pid) + processor_times(pid).waited
+    return measure_work(pid) + cpu_times(pid).waited
 
 
 class Progress:
@@ -113,7 +115,7 @@ class Progress:
     The process has stalled after ``limit`` seconds in which it did no more than ``idle`` work per second.
     """
 
-    def __init__(self, now: float, limit: float = PATIENCE, idle: float = IDLE_WORK_PER_SECOND) -> None:
+    def __init__(self, now: float, limit: float = STALL_TIMEOUT_SECONDS, idle: float = IDLE_WORK_PER_SECOND) -> None:
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
@@ -125,7 +127,9 @@ class Progress:
         return self._waiting.is_over(now)
 
 
-def run(command: t.Sequence[str], patience: float = PATIENCE, **options: t.Any) -> subprocess.CompletedProcess[str]:
+def run(
+    command: t.Sequence[str], patience: float = STALL_TIMEOUT_SECONDS, **options: t.Any
+) -> subprocess.CompletedProcess[str]:
     """Run a command for as long as it makes progress, and return its exit code and captured output.
 
     ``options`` are passed to ``Popen``.

@@ -17,7 +17,7 @@ import time
 import typing as t
 
 from . import process as _process
-from .files import inode_change_time, list_directory, read_text, remove_file, write_whole
+from .files import inode_change_time, list_directory, read_text, remove_file, write_atomically
 
 # After this time, the run that drained a server is assumed to have been killed, and another run may start the server.
 DRAIN_EXPIRY_SECONDS = 3600.0
@@ -37,7 +37,7 @@ _VERSION_PREFIX = re.compile(r"[\d.-]*")
 _DEBIAN_RELEASE_WORDS = {"deb", "bpo"}  # words in Debian's kernel names that denote a release, not a flavor
 _DRAIN_MARKER_DIRECTORY = "run/quorum.etcd"
 # Linux gives this fixed inode number to the initial PID namespace, which does not belong to a container.
-MACHINE = str(0xEFFFFFFC)
+INITIAL_PID_NAMESPACE = str(0xEFFFFFFC)
 
 
 def boot_id(root: str = "/") -> str:
@@ -139,7 +139,7 @@ def drained_until(service: str, root: str = "/") -> float:
     return 0.0
 
 
-def set_away(service: str, away: bool, root: str = "/") -> None:
+def set_drained(service: str, away: bool, root: str = "/") -> None:
     """Create the drain marker of a service if ``away`` is true, or else remove it.
 
     The marker expires after ``DRAIN_EXPIRY_SECONDS``.
@@ -149,7 +149,7 @@ def set_away(service: str, away: bool, root: str = "/") -> None:
     path = _drain_marker_path(service, root)
     if away:
         os.makedirs(os.path.dirname(path), exist_ok=True)
-        write_whole(path, f"{int(time.time() + DRAIN_EXPIRY_SECONDS)}\n", 0o644)
+        write_atomically(path, f"{int(time.time() + DRAIN_EXPIRY_SECONDS)}\n", 0o644)
     else:
         remove_file(path)
 

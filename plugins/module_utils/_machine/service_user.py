@@ -16,7 +16,7 @@ import typing as t
 
 from .._core.errors import DataError, ServiceError
 from .._core.model import RunCommand
-from .files import changing, write_whole
+from .files import reporting_os_errors, write_atomically
 from .pinned_paths import pinned_directory
 
 
@@ -84,9 +84,9 @@ class Owner:
         lines = [f'u {self.user} {"-" if self.group == self.user else "-:" + self.group} "etcd" {home}\n']
         if self.group != self.user:
             lines.insert(0, f"g {self.group} -\n")
-        with changing(path, "written", DataError):
+        with reporting_os_errors(path, "written", DataError):
             make_public_directory(sysusers_dir)
-            write_whole(path, "".join(lines), 0o644)
+            write_atomically(path, "".join(lines), 0o644)
         code, out, err = run(["systemd-sysusers", path])
         if code == 0 and not self.missing():
             return
@@ -147,14 +147,14 @@ def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None
     :raises DataError: a system call fails, or the path is a symbolic link that root does not own.
     """
     parent_path, name = os.path.split(os.path.normpath(path))
-    with changing(path, "prepared", DataError):
+    with reporting_os_errors(path, "prepared", DataError):
         is_new_parent = bool(parent_path) and not os.path.isdir(parent_path)
         with pinned_directory(parent_path, create=True) as parent:  # public, as other instances may share it
             if is_new_parent and owns_parent and not owner.unprivileged and not os.listdir(parent):
                 os.chown(parent, *owner.ids())
             with contextlib.suppress(FileExistsError):
                 os.mkdir(os.path.join(parent, name), 0o700)
-        refuse_foreign_link(path)
+        refuse_non_root_link(path)
         with pinned_directory(path) as directory:
             if stat.S_IMODE(os.stat(directory).st_mode) != 0o700:
                 os.chmod(directory, 0o700)
@@ -173,7 +173,7 @@ def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
     os.chown(directory, *ids)
 
 
-def refuse_foreign_link(path: str) -> None:
+def refuse_non_root_link(path: str) -> None:
     """Verify that a data or WAL directory is not a symbolic link that a user other than root owns.
 
     Such a link could lead to the data of another instance with the same user. The check only applies when running as

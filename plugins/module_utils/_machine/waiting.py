@@ -61,7 +61,7 @@ class Waiting:
         return self.seconds_left(now) <= 0
 
 
-def started(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
+def start_in_thread(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
     """Start ``call`` in a daemon thread, and return a future for its result.
 
     A ``ThreadPoolExecutor`` is not used, because Python waits for its threads on exit.
@@ -78,18 +78,18 @@ def started(call: t.Callable[[], Result]) -> concurrent.futures.Future[Result]:
     return future
 
 
-def within(seconds: float, call: t.Callable[[], Result]) -> Result:
+def call_with_timeout(seconds: float, call: t.Callable[[], Result]) -> Result:
     """Call a function in a thread, and return its result if it finishes within ``seconds``.
 
     :raises socket.timeout: the call takes longer. Its thread keeps running.
     """
     try:
-        return started(call).result(seconds)
+        return start_in_thread(call).result(seconds)
     except concurrent.futures.TimeoutError:
         raise socket.timeout("timed out") from None
 
 
-def look_until(
+def poll_until(
     look: t.Callable[[], Result], is_over: t.Callable[[Result], object], seconds: float, pause: float
 ) -> Result:
     """Call ``look`` every ``pause`` seconds until ``is_over`` accepts its result or ``seconds`` have passed.

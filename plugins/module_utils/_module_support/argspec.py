@@ -64,7 +64,7 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     module.exit_json(**result, **hide_secret_options(module))
 
 
-def difference(name: str, before: t.Any, after: t.Any) -> Result:
+def diff_entry(name: str, before: t.Any, after: t.Any) -> Result:
     """Build an entry for Ansible's ``diff`` from the content of ``name``, such as a file, before and after a change."""
     return {"before_header": name, "after_header": name, "before": before, "after": after}
 
@@ -109,7 +109,7 @@ def login_spec() -> ArgumentSpec:
     return ArgumentSpec(login_options, required_by={"client_key": ["client_cert"]})
 
 
-def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
+def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
     """Build the connection settings from the options of ``connection_spec``.
 
     :raises InvalidInput: a user has no password, or the timeout or the cluster ID is not valid.

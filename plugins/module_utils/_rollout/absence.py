@@ -15,7 +15,7 @@ import typing as t
 from .._core.errors import Refused, ServerFailed
 from .._core.model import ObservedData, fill
 from .._deployment.files import BOOTSTRAP
-from .._machine.reboot import boot_id, set_away
+from .._machine.reboot import boot_id, set_drained
 from .._machine.waiting import Waiting
 from .context import Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
@@ -28,16 +28,16 @@ _BOOTING_STATES = (
 _PAUSE_SECONDS = 0.5
 
 
-def change_absence(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
+def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, check_mode: bool = False) -> UpdateResult:
     """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
     request = fill(UpdateRequest, options, action="start", environment=written, data_dir=data_dir)
-    absence = Absence(context, request, check_mode=check_mode)
+    absence = Drain(context, request, check_mode=check_mode)
     return absence.begin() if options["state"] == "away" else absence.end(options.get("former_boot") or "")
 
 
-class Absence:
+class Drain:
     """The drain of one server, and its return to service.
 
     ``request`` has the timeouts, and the client URLs of the other members in ``peers``. For an unmanaged server,
@@ -80,7 +80,7 @@ class Absence:
         gate = Gate(context, request.gate, self._servers, self._result, everyone=True)
         try:
             gate.wait(process.environment if process is not None else request.environment, data.member_id)
-            set_away(service.name, True)
+            set_drained(service.name, True)
             gate.confirm()
             if service.state == "deactivating":
                 # The unit has called this code while stopping, and stops the server next, before the lock expires.
@@ -88,7 +88,7 @@ class Absence:
             context.service.stop()
             self._result.actions += stops
         except Exception:
-            set_away(service.name, False)
+            set_drained(service.name, False)
             raise
         finally:
             if service.state != "deactivating":
@@ -109,7 +109,7 @@ class Absence:
             raise Refused("The machine has not rebooted: its boot ID is the same.", remedy="Reboot it, and run again.")
         service = context.service.observed()
         if not self._check_mode:
-            set_away(service.name, False)
+            set_drained(service.name, False)
         data = self._data()
         if not service.exists or not (data.initialised or request.member_id or self._has_formed()):
             return self._result

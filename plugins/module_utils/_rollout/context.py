@@ -29,13 +29,13 @@ from .._deployment.dependents import Dependents
 from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.startup_files import OnHost
-from .._instance.performance import untrusted
+from .._instance.performance import check_peer_tls
 from .._machine.service_user import Owner
 
 if t.TYPE_CHECKING:
     from .._cluster.lock import Lock
-    from .._deployment.containers import Programs
-    from .._unmanaged.supervisors import Keepers
+    from .._deployment.containers import ReleaseBinaries
+    from .._unmanaged.supervisors import SupervisorControl
 
 CHECK_TIMEOUT_SECONDS = 1.5  # for one request to a server
 # The timeout of a request that may need a login first. etcd verifies passwords slowly by design, which takes seconds on
@@ -79,10 +79,10 @@ class Context(ClusterAccess):
     observe: t.Callable[[int], ObservedProcess | None]
     data: t.Callable[[str, str | None], ObservedData]
     move_aside: t.Callable[[str], str | None]
-    programs: Programs
+    programs: ReleaseBinaries
     listeners: t.Callable[[], tuple[Listener, ...]]
-    keepers: Keepers
-    untrusted: t.Callable[[t.Iterable[Member], t.Mapping[str, str], OnHost], dict[str, str]] = untrusted
+    keepers: SupervisorControl
+    untrusted: t.Callable[[t.Iterable[Member], t.Mapping[str, str], OnHost], dict[str, str]] = check_peer_tls
     usage_of: t.Callable[[int], Usage] = usage_of
     blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
     dependents: Dependents | None = None

@@ -11,11 +11,11 @@ import dataclasses
 import os
 from concurrent.futures import ThreadPoolExecutor
 
-from .._client.cluster import on_any
-from .._cluster.lock import TTL
+from .._client.cluster import request_from_any
+from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, InvalidInput
 from .._core.model import NOSPACE, Status, size_text
-from .._machine.files import changing, held, verify_free
+from .._machine.files import file_lock, reporting_os_errors, verify_free
 from .._machine.pinned_paths import pinned_directory
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 from .gate import Gate
@@ -137,11 +137,11 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
     still writing it, and would exit if the copy disappeared.
     """
     size = 0
-    with changing(directory, "cleaned up"), pinned_directory(directory) as pinned:
+    with reporting_os_errors(directory, "cleaned up"), pinned_directory(directory) as pinned:
         for name in os.listdir(pinned):
             path = os.path.join(pinned, name)
             if name.startswith(_TEMPORARY_PREFIX) and not os.path.islink(path):
-                with contextlib.suppress(BlockingIOError), held(path, limit=0):
+                with contextlib.suppress(BlockingIOError), file_lock(path, limit=0):
                     if check_mode:
                         size += os.path.getsize(path)
                     else:
@@ -184,7 +184,7 @@ def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
         return
     for alarm in raised:
         client.disarm(alarm)
-    lease = on_any(serving, lambda server: server.lease_grant(TTL))
+    lease = request_from_any(serving, lambda server: server.lease_grant(TTL_SECONDS))
     with contextlib.suppress(ClientError):  # the lease expires anyway
-        on_any(serving, lambda server: server.lease_revoke(lease))
+        request_from_any(serving, lambda server: server.lease_revoke(lease))
     result.actions.append("disarm NOSPACE, writes are accepted again")

@@ -13,7 +13,7 @@ from .._core.errors import DataError
 from .._core.model import FenceRecord, RunCommand
 from .._data_directory.fence_record import read_record, write_record
 from .._instance.fencing.watcher import has_fencing, observe_watcher, repair_watcher
-from .._machine.files import changing
+from .._machine.files import reporting_os_errors
 from .context import Context, UpdateRequest
 
 
@@ -34,7 +34,7 @@ def update_fencing(
     if has_data and read_record(request.data_dir) != record:
         actions.append("write the former members for fencing")
         if not check_mode:
-            with changing(request.data_dir, "written", DataError):
+            with reporting_os_errors(request.data_dir, "written", DataError):
                 write_record(request.data_dir, record)
     if service.main_pid and has_fencing(request.unit, service.name):
         state = observe_watcher(service.name, run)

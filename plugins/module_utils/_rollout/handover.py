@@ -21,8 +21,8 @@ from .._core.settings.environment import redact
 from .._core.settings.unit import DIGEST
 from .._core.version import Version
 from .._deployment.files import PreviousFiles
-from .._deployment.relocation import Places, origin
-from .._machine.process import settings_of
+from .._deployment.relocation import DataDirectories, original_directories
+from .._machine.process import effective_settings
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
 from .relocate import Relocation
@@ -31,7 +31,7 @@ from .wait import ExpectedProcess, NotHealthy, Wait, logged_since
 _CONNECTING = {"ETCD_LISTEN_PEER_URLS": "other members", "ETCD_LISTEN_CLIENT_URLS": "clients"}
 
 
-class Handover:
+class Unadoption:
     """The return of an adopted server to its previous unit or container, with its current data.
 
     ``limits`` are fields of ``UpdateRequest``, such as the timeouts.
@@ -90,7 +90,7 @@ class Handover:
         self._refuse_untrusted(former, process)
         # A host without PyYAML needs the controller to parse the previous configuration file. Trigger that request
         # before the server stops.
-        settings_of({}, [word.strip("\"'") for word in (former.unit or "").split()], "/")
+        effective_settings({}, [word.strip("\"'") for word in (former.unit or "").split()], "/")
         if self._check_mode:
             return
         present = context.service.unit()
@@ -111,11 +111,11 @@ class Handover:
 
     def _previous_settings(self) -> dict[str, str]:
         """Return the current settings with the data and WAL directories that the server had before the adoption."""
-        places = origin(self._context.files)
+        places = original_directories(self._context.files)
         if places is None:
             return self._settings
         others = {name: value for name, value in self._settings.items() if name != "ETCD_WAL_DIR"}
-        log = {"ETCD_WAL_DIR": places.log} if places != Places.of(places.data) else {}
+        log = {"ETCD_WAL_DIR": places.log} if places != DataDirectories.of(places.data) else {}
         return {**others, "ETCD_DATA_DIR": places.data, **log}
 
     def _refuse_upgraded(self, former: PreviousFiles, process: ObservedProcess | None) -> None:

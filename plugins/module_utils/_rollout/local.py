@@ -18,21 +18,21 @@ from .._core.errors import DataError, ServerFailed
 from .._core.model import RunCommand
 from .._core.settings.flags import setting_text
 from .._data_directory import datadir
-from .._deployment.containers import Programs
+from .._deployment.containers import ReleaseBinaries
 from .._deployment.files import note_change
 from .._instance.instance import (
     DesiredServer,
+    build_engine,
+    build_files,
+    build_service,
     connector,
-    engine_of,
-    files_of,
-    instance_of,
-    owner_of,
+    instance_from_params,
+    owner_from_params,
     process_observer,
-    service_of,
 )
 from .._machine import process
 from .._unmanaged.adoptable import AdoptableService
-from .._unmanaged.supervisors import Keepers
+from .._unmanaged.supervisors import SupervisorControl
 from .context import Context, UpdateResult
 from .relay import reachable
 
@@ -41,13 +41,13 @@ def build_context(
     options: t.Mapping[str, t.Any], run: RunCommand, connection: Connection, *, check_mode: bool = False
 ) -> Context:
     """Build the context through which an update reads and changes this host."""
-    instance, owner = instance_of(options), owner_of(options)
-    service = service_of(instance, run)
+    instance, owner = instance_from_params(options), owner_from_params(options)
+    service = build_service(instance, run)
     desired = DesiredServer(stringify(options.get("environment") or {}), options.get("unit") or "")
     reads_last_index = options.get("last_index") is not None
     return Context(
         service=service,
-        files=files_of(instance, run, owner=owner, dry=check_mode),
+        files=build_files(instance, run, owner=owner, dry=check_mode),
         owner=owner,
         run=run,
         connect=connector(instance, connection, run, transport=options["transport"], desired=desired),
@@ -58,10 +58,10 @@ def build_context(
         clock=time,
         reachable=reachable,
         listeners=process.listeners,
-        keepers=Keepers(service, run),
+        keepers=SupervisorControl(service, run),
         blocking_units=service.blocking_units if isinstance(service, AdoptableService) else lambda _unit: (),
         dependents=service.dependents if isinstance(service, AdoptableService) else None,
-        programs=Programs(engine_of(instance, run), run),
+        programs=ReleaseBinaries(build_engine(instance, run), run),
         lock=Lock(f"{instance.service} on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )
 

@@ -18,11 +18,11 @@ import time
 import typing as t
 import urllib.parse
 
-from .._backup.snapshot.binaries import Programs
+from .._backup.snapshot.binaries import Binaries
 from .._backup.snapshot.server import TemporaryServer, serving
 from .._client.client import Client
-from .._client.cluster import on_any
-from .._core.address import bracketed, ip_of
+from .._client.cluster import request_from_any
+from .._core.address import bracketed, parse_ip
 from .._core.errors import ClientError, Refused, Unavailable
 from .._data_directory import datadir
 from .._machine.waiting import Waiting
@@ -36,7 +36,7 @@ _DROPPED_SETTINGS = ("ETCD_LISTEN_", "ETCD_LOG_OUTPUTS", "ETCD_AUTO_TLS")
 
 
 def reconnect(
-    programs: Programs,
+    programs: Binaries,
     environment: t.Mapping[str, str],
     owner: tuple[int, int] | None,
     present: t.Mapping[str, Urls],
@@ -76,7 +76,7 @@ def reconnect(
 
 
 def _temporary_server(
-    programs: Programs, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
+    programs: Binaries, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
 ) -> t.ContextManager[TemporaryServer]:
     """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy."""
     own = {name: value for name, value in environment.items() if name.startswith("ETCD_")}
@@ -113,7 +113,9 @@ def _update_peer_urls(
     problem = "the member list does not show it"
     while set(server.peer_urls().get(identifier, ())) != set(urls):
         try:
-            on_any(clients, lambda client: client.member_update(identifier, urls, timeout=_CALL_TIMEOUT_SECONDS))
+            request_from_any(
+                clients, lambda client: client.member_update(identifier, urls, timeout=_CALL_TIMEOUT_SECONDS)
+            )
         except ClientError as error:
             problem = error.message
         if waiting.is_over(time.monotonic()):
@@ -150,6 +152,6 @@ def _respelled(url: str) -> str:
     """Return an equivalent URL with its host in upper case, as an IPv4-mapped address, or as expanded IPv6."""
     parts = urllib.parse.urlsplit(url)
     host = parts.hostname or ""
-    ip = ip_of(host)
+    ip = parse_ip(host)
     other = host.upper() if ip is None else f"::ffff:{ip}" if ip.version == 4 else ip.exploded.upper()
     return f"{parts.scheme}://{bracketed(other)}:{parts.port}"

@@ -182,7 +182,7 @@ class _ForwardHandler(socketserver.BaseRequestHandler):
 
     def handle(self) -> None:
         server = t.cast("_Server", self.server)
-        with _connected(server.resolve()) as target:
+        with _connect(server.resolve()) as target:
             _copy_both_ways(self.request, target)
 
 
@@ -195,7 +195,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         line, _newline, fields = head.partition(b"\r\n")
         method, target, version = line.split(b" ")
         if method == b"CONNECT":
-            with _connected(server.resolve(target.decode())) as peer:
+            with _connect(server.resolve(target.decode())) as peer:
                 self.request.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
                 _copy_both_ways(self.request, peer)
             return
@@ -203,7 +203,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         path = urlunsplit(("", "", url.path or "/", url.query, "")).encode()
         # Without "Connection: close", the client would reuse the connection for requests to other hosts.
         request = b"%s %s %s\r\nConnection: close\r\n%s\r\n\r\n%s" % (method, path, version, fields, rest)
-        with _connected(server.resolve(host_and_port(target.decode()))) as peer:
+        with _connect(server.resolve(host_and_port(target.decode()))) as peer:
             peer.sendall(request)
             _copy_both_ways(self.request, peer)
 
@@ -224,7 +224,7 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
         return head, rest
 
 
-def _connected(address: str) -> t.ContextManager[socket.socket]:
+def _connect(address: str) -> t.ContextManager[socket.socket]:
     """Open a TCP connection to ``HOST:PORT``, and return a context manager that closes it."""
     connection = socket.create_connection(_split_host_port(address), timeout=_CONNECT_TIMEOUT_SECONDS)
     connection.settimeout(None)

@@ -14,17 +14,17 @@ from .._core.model import DataMove, ObservedData
 from .._deployment.files import PREVIOUS
 from .._deployment.relocation import (
     REMEDY,
-    Places,
-    carry,
-    interrupted_origin,
-    let_go,
-    locked,
-    moved_by_hand,
-    note_origin,
-    origin,
-    planned,
+    DataDirectories,
+    clean_up_moves,
+    database_lock,
+    find_manual_move,
+    mirror_data,
+    original_directories,
+    original_directories_during_adoption,
+    plan_moves,
+    record_original_directories,
 )
-from .._machine.files import changing, write_whole
+from .._machine.files import reporting_os_errors, write_atomically
 from .._machine.pinned_paths import pinned_directory
 from .context import Context, UpdateRequest, UpdateResult
 
@@ -41,7 +41,7 @@ class Relocation:
         self._context = context
         self._result = result
         self._previous = context.files.path(PREVIOUS)
-        self._desired = Places.of(request.data_dir, request.wal_dir)
+        self._desired = DataDirectories.of(request.data_dir, request.wal_dir)
 
     def observe(self, settings: t.Mapping[str, str], *, running: bool) -> ObservedData:
         """Observe the member's data, wherever it currently is.
@@ -53,7 +53,7 @@ class Relocation:
         desired = self._context.data(*self._desired)
         if present == self._desired:
             return desired
-        found = moved_by_hand(present, self._desired, running=running)
+        found = find_manual_move(present, self._desired, running=running)
         data = self._context.data(*(found.places if found and not found.doubt else present))
         is_new = not data.initialised and found is None
         return desired if desired.restored > data.restored or is_new else data
@@ -65,8 +65,8 @@ class Relocation:
 
         :raises Refused: a directory cannot be moved.
         """
-        present = Places(data.path, data.wal_path)
-        moves = planned(present, self._desired, self._previous) if data.initialised else ()
+        present = DataDirectories(data.path, data.wal_path)
+        moves = plan_moves(present, self._desired, self._previous) if data.initialised else ()
         for move in moves:
             if move.problem:
                 raise Refused(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
@@ -79,13 +79,13 @@ class Relocation:
 
         :raises QuorumError: the data could not be transferred.
         """
-        present = Places(data.path, data.wal_path)
-        note_origin(self._context.files, present)
+        present = DataDirectories(data.path, data.wal_path)
+        record_original_directories(self._context.files, present)
         self._context.service.stop()
         try:
             self._carry(present, self._desired)
         except QuorumError:
-            let_go(present, self._previous, self._context.clock.time())
+            clean_up_moves(present, self._previous, self._context.clock.time())
             raise
 
     def move_back(self, settings: t.Mapping[str, str]) -> None:
@@ -117,24 +117,28 @@ class Relocation:
         cannot create an empty member there.
         """
         context, present = self._context, self._places(self._written())
-        self._result.actions += let_go(present, self._previous, context.clock.time())
-        previous, former = context.files.previous(), origin(context.files)
+        self._result.actions += clean_up_moves(present, self._previous, context.clock.time())
+        previous, former = context.files.previous(), original_directories(context.files)
         if previous is not None and previous.keeper is not None and former is not None and former != present:
             mark = former.directories[0]
             parent_path, name = os.path.split(mark)
-            with changing(mark, "written", DataError), pinned_directory(parent_path, create=True) as parent:
+            with reporting_os_errors(mark, "written", DataError), pinned_directory(parent_path, create=True) as parent:
                 if not os.path.lexists(mark):
-                    write_whole(os.path.join(parent, name), _MOVED.format(present.data, context.service.name), 0o644)
+                    write_atomically(
+                        os.path.join(parent, name), _MOVED.format(present.data, context.service.name), 0o644
+                    )
 
-    def _carry(self, before: Places, after: Places) -> None:
+    def _carry(self, before: DataDirectories, after: DataDirectories) -> None:
         """Transfer the data from ``before`` to ``after`` under a lock, and stop a server that starts meanwhile."""
         context = self._context
         if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
             parent_path, name = os.path.split(after.directories[0])
-            with changing(after.directories[0], "removed", DataError), pinned_directory(parent_path) as parent:
+            with reporting_os_errors(after.directories[0], "removed", DataError), pinned_directory(
+                parent_path
+            ) as parent:
                 os.unlink(os.path.join(parent, name))
-        with locked(before.data):
-            carry(before, after, self._previous, context.owner, now=context.clock.time(), keep=context.lock.renew)
+        with database_lock(before.data):
+            mirror_data(before, after, self._previous, context.owner, now=context.clock.time(), keep=context.lock.renew)
             if context.service.observed().main_pid:
                 context.service.stop()  # something has started the server, which is waiting for the lock
 
@@ -143,7 +147,7 @@ class Relocation:
         files = self._context.files
         return files.parse(files.environment() or "")
 
-    def _places(self, settings: t.Mapping[str, str]) -> Places:
+    def _places(self, settings: t.Mapping[str, str]) -> DataDirectories:
         """Return the data and WAL directories in ``settings``.
 
         If the settings have no absolute data directory, return the original directories of an interrupted adoption, or
@@ -151,5 +155,5 @@ class Relocation:
         """
         data = settings.get("ETCD_DATA_DIR", "")
         if os.path.isabs(data):
-            return Places.of(data, settings.get("ETCD_WAL_DIR"))
-        return interrupted_origin(self._context.files) or self._desired
+            return DataDirectories.of(data, settings.get("ETCD_WAL_DIR"))
+        return original_directories_during_adoption(self._context.files) or self._desired

@@ -16,9 +16,9 @@ from .._core.errors import QuorumError, ServerFailed
 from .._core.model import ObservedProcess
 from .._core.text import variable_option
 from .._core.version import Version
-from .._data_directory.datadir import damage
+from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
-from .._deployment.releases.archive import is_full
+from .._deployment.releases.archive import reports_full_disk
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait, logged_since
@@ -30,7 +30,7 @@ def _awaited_condition(log: t.Sequence[str]) -> str:
     The service manager restarts such a server until then, and stopping the service would end those attempts.
     """
     text = "\n".join(log)
-    if is_full(text):
+    if reports_full_disk(text):
         return "there is room"
     return "the host has its address" if "bind: cannot assign requested address" in text else ""
 
@@ -226,7 +226,7 @@ class Rollback:
             )
         if failure.alive and not rolled_back and not log:
             return "If it does not answer at all, restart its service. Then run again."
-        if damage(log) and name:
+        if find_damage_message(log) and name:
             return (
                 "The member's data is damaged or outdated. If the other members have a quorum, they have all the data: "
                 f"replace the member with {variable_option('etcd_replace_members', [name])}."

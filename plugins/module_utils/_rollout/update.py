@@ -20,16 +20,16 @@ import typing as t
 
 from .._client.transport import local_url
 from .._cluster.version import VersionChange
-from .._core.duration import moment_text
+from .._core.duration import time_text
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
-from .._core.model import Change, Keeper, ObservedData, ObservedFiles, ObservedProcess, ObservedService
+from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
 from .._core.settings import environment as _environment
 from .._core.settings.listen_addresses import listen_addresses, port_conflicts
 from .._core.settings.unit import conflicting_drop_ins, unit_drift
 from .._core.version import Version
 from .._deployment import files as _instance
 from .._machine import service_user as _owner
-from .._machine.process import data_of
+from .._machine.process import data_directories
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .defragment import disarm
 from .gate import Gate
@@ -47,7 +47,7 @@ def _parent_directory(path: str) -> str:
 
 def _unmanaged_directories(process: ObservedProcess) -> dict[str, str]:
     """Return ``ETCD_DATA_DIR`` and, if it is separate, ``ETCD_WAL_DIR`` of a running unmanaged server."""
-    data, log = data_of(process)
+    data, log = data_directories(process)
     return {"ETCD_DATA_DIR": data, **({"ETCD_WAL_DIR": log} if log else {})}
 
 
@@ -63,7 +63,7 @@ class _HostState:
     pending: tuple[Change, ...]
 
     @property
-    def keeper(self) -> Keeper | None:
+    def keeper(self) -> Supervisor | None:
         """The supervisor that runs the server in a container, or would start it again. ``None`` if there is none."""
         return self.process.keeper if self.process is not None else self.service.keeper
 
@@ -203,7 +203,7 @@ class ServerUpdate:
         if host.process is None and host.service.away:
             raise Refused(
                 f"{host.service.name} is drained for a reboot of its machine, and no other run starts it before "
-                f"{moment_text(host.service.away)}.",
+                f"{time_text(host.service.away)}.",
                 remedy="Run again once the machine has booted. If the run that stopped it was killed, run "
                 "quorum.etcd.reboot again.",
             )

@@ -12,9 +12,9 @@ import os
 import typing as t
 
 from .._client.client import Client
-from .._client.cluster import on_any
+from .._client.cluster import request_from_any
 from .._client.transport import local_url
-from .._cluster.lock import TTL
+from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
 from .._core.model import Change, ObservedProcess, ObservedService, size_text
 from .._core.settings import environment as _environment
@@ -29,7 +29,7 @@ from .._data_directory.catching_up import (
     useful_work,
 )
 from .._deployment.server_log import relevant_lines, summary
-from .._machine.progress import IDLE_SERVER
+from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd_jobs import queued_text
 from .._machine.waiting import Waiting
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
@@ -215,7 +215,7 @@ class Wait:
 
     def _waiting_for(self, awaited: str) -> Waiting:
         """Start a new ``start_timeout`` period. ``awaited`` names what is being waited for."""
-        return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER)
+        return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER_WORK_PER_SECOND)
 
     def _failure(
         self, waiting: Waiting, watch: _Watch, process: ObservedProcess | None, reason: str, rejected_term: int
@@ -255,7 +255,7 @@ class Wait:
         others = self.servers.known(self.request.peers)
         if others:
             with contextlib.suppress(ClientError):
-                on_any(others, lambda client: client.lease_grant(TTL, timeout=LOGIN_TIMEOUT_SECONDS))
+                request_from_any(others, lambda client: client.lease_grant(TTL_SECONDS, timeout=LOGIN_TIMEOUT_SECONDS))
 
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
         """Check once whether the server is healthy and listed as a started member.

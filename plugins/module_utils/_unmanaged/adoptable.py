@@ -10,17 +10,17 @@ import dataclasses
 import functools
 
 from .._core.errors import DataError
-from .._core.model import Keeper, ObservedProcess, ObservedService, RunCommand
+from .._core.model import ObservedProcess, ObservedService, RunCommand, Supervisor
 from .._core.settings.flags import with_absolute_paths
 from .._deployment.files import Files
-from .._deployment.relocation import interrupted_origin
+from .._deployment.relocation import original_directories_during_adoption
 from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process
 from .server_process import read_surroundings, with_host_paths
 from .static_pods import has_active_manifest
 from .supervisor_search import find_containerized_server, find_idle_supervisor, find_supervisor
-from .supervisors import Keepers
+from .supervisors import SupervisorControl
 
 
 class AdoptableService(Service):
@@ -37,11 +37,11 @@ class AdoptableService(Service):
         self.path = systemd.path
         self.dependents = systemd.dependents
         self._systemd = systemd
-        self._supervisors = Keepers(systemd, run)
+        self._supervisors = SupervisorControl(systemd, run)
         self._run = run
         self._data_dirs = tuple(filter(None, (data_dir, former_data_dir)))
         self._files = files
-        self._supervisor_by_pid: dict[int, Keeper | None] = {}
+        self._supervisor_by_pid: dict[int, Supervisor | None] = {}
         self._surroundings_by_pid: dict[int, dict[str, tuple[str, ...]]] = {}
 
     def observed(self) -> ObservedService:
@@ -134,7 +134,7 @@ class AdoptableService(Service):
         """
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
-        origin = interrupted_origin(self._files)  # a rollback may have moved the data back there
+        origin = original_directories_during_adoption(self._files)  # a rollback may have moved the data back there
         pid = find_containerized_server([*self._data_dirs, *([origin.data] if origin is not None else [])])
         if pid and pid not in self._supervisor_by_pid:
             self._supervisor_by_pid[pid] = find_supervisor(pid, self.name, self._run)
@@ -163,7 +163,7 @@ class AdoptableService(Service):
                 return dataclasses.replace(observed, main_pid=pid, state="active")
         return dataclasses.replace(observed, keeper=keeper) if has_manifest else observed
 
-    def _previous_supervisor(self) -> Keeper | None:
+    def _previous_supervisor(self) -> Supervisor | None:
         """Return the supervisor that ran the server before its adoption, or ``None`` if there is none on record."""
         try:
             former = self._files.former()
@@ -171,13 +171,13 @@ class AdoptableService(Service):
             return None
         return former.keeper if former is not None else None
 
-    def _returning_supervisor(self) -> Keeper | None:
+    def _returning_supervisor(self) -> Supervisor | None:
         """Return the supervisor that a rollback has asked to restart its server, which takes a while, or ``None``."""
         previous = self._files.previous()
         return previous.keeper if previous is not None and previous.unit == self.unit() else None
 
     @functools.cached_property
-    def _idle_supervisor(self) -> Keeper | None:
+    def _idle_supervisor(self) -> Supervisor | None:
         """The supervisor of a stopped server with this instance's data, if any."""
         return next(
             filter(None, (find_idle_supervisor(path, self._systemd, self._run) for path in self._data_dirs)), None

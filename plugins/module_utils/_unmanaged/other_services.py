@@ -12,7 +12,7 @@ from __future__ import annotations
 import os
 import re
 
-from .._core.model import Keeper
+from .._core.model import Supervisor
 from .._machine import process as _process
 from .._machine.files import read_text
 from .static_pods import find_pod_by_arguments
@@ -27,7 +27,7 @@ _SYSTEM_CONTAINER_CGROUP = re.compile(
 )
 
 
-def find_owning_product(pid: int) -> Keeper | None:
+def find_owning_product(pid: int) -> Supervisor | None:
     """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
 
     Return ``None`` for any other server, such as a static pod of kubeadm.
@@ -46,17 +46,17 @@ def find_owning_product(pid: int) -> Keeper | None:
         name = "a pod of Kubernetes"
     elif not name and os.path.exists(_NIXOS):
         name = "the configuration of NixOS"
-    return _owner(name) if name else None
+    return _product_supervisor(name) if name else None
 
 
-def find_embedding_process() -> Keeper | None:
+def find_embedding_process() -> Supervisor | None:
     """Find a process that embeds an etcd member, as k3s does, and return it as a supervisor that prevents an adoption.
 
     Such a process is not etcd, but has a WAL file open. Return ``None`` if there is no such process.
     """
-    for pid in _process.every():
-        if any("/member/wal/" in path for path in _process.files(pid)) and not _process.is_etcd(pid):
-            return _owner(_binary_name(pid))
+    for pid in _process.all_pids():
+        if any("/member/wal/" in path for path in _process.open_files(pid)) and not _process.is_etcd(pid):
+            return _product_supervisor(_binary_name(pid))
     return None
 
 
@@ -65,10 +65,10 @@ def _binary_name(pid: int) -> str:
     return os.path.basename(_process.executable(pid))
 
 
-def _owner(name: str) -> Keeper:
+def _product_supervisor(name: str) -> Supervisor:
     """Build the supervisor entry for a server that the product ``name`` manages."""
     problem = f"its etcd is part of {name}, which manages it"
-    return Keeper(
+    return Supervisor(
         "owner",
         name,
         problem=problem,

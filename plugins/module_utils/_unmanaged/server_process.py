@@ -11,9 +11,16 @@ import os
 import re
 import typing as t
 
-from .._core.model import Keeper, ObservedProcess, RunCommand
-from .._core.settings.container_mappings import seen_from_host
-from .._core.settings.surroundings import NETWORK, directives, of_container, of_process, of_unit, without
+from .._core.model import ObservedProcess, RunCommand, Supervisor
+from .._core.settings.container_mappings import translate_to_host
+from .._core.settings.surroundings import (
+    NETWORK,
+    container_directives,
+    directives,
+    lost_directives,
+    process_directives,
+    unit_directives,
+)
 from .._deployment.containers import Engine
 from .._machine import process as _process
 from .._machine.mounts import host_path
@@ -25,7 +32,7 @@ _DATA_DIR_VARIABLE = "ETCD_DATA_DIR"
 _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 
 
-def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess:
+def with_host_paths(process: ObservedProcess, keeper: Supervisor) -> ObservedProcess:
     """Return a containerized process with the paths and listen URLs in its settings converted to the host's view."""
 
     def replaced(match: t.Match[str]) -> str:
@@ -33,7 +40,7 @@ def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess
 
     environment = {name: _PATH.sub(replaced, value) for name, value in process.environment.items()}
     if keeper.ports is not None:
-        environment = seen_from_host(environment, keeper.ports)
+        environment = translate_to_host(environment, keeper.ports)
     environment[_DATA_DIR_VARIABLE] = host_data_dir(process.pid) or environment.get(_DATA_DIR_VARIABLE, "")
     # The host may have a different binary at the same path.
     return dataclasses.replace(
@@ -42,7 +49,7 @@ def with_host_paths(process: ObservedProcess, keeper: Keeper) -> ObservedProcess
 
 
 def read_surroundings(
-    pid: int, keeper: Keeper | None, unit: str, drop_ins: str, run: RunCommand
+    pid: int, keeper: Supervisor | None, unit: str, drop_ins: str, run: RunCommand
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
 
@@ -50,17 +57,17 @@ def read_surroundings(
     because drop-ins stay in effect.
     """
     own = {
-        **of_unit(unit),
-        **of_process(_process.environment(pid), _process.output_targets(pid), len(os.sched_getaffinity(0))),
+        **unit_directives(unit),
+        **process_directives(_process.environment(pid), _process.output_targets(pid), len(os.sched_getaffinity(0))),
     }
     if keeper is None:
         own["ExecStart"] = [*own.get("ExecStart", ()), *_process.other_commands_in_unit(pid)]
     elif keeper.kind != KUBELET:
         engine = Engine(keeper.kind, run)
         for container in engine.described(keeper.name):
-            own.update(of_container(container))
+            own.update(container_directives(container))
             own[NETWORK] = [other for other in _neighbours(engine, container) if other != keeper.name]
-    return without(own, directives(drop_ins))
+    return lost_directives(own, directives(drop_ins))
 
 
 def _neighbours(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:

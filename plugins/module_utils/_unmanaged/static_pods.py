@@ -15,9 +15,9 @@ import re
 import typing as t
 
 from .._core.errors import ServiceError
-from .._core.model import Keeper
+from .._core.model import Supervisor
 from .._machine import process as _process
-from .._machine.files import changing, read_text, sync
+from .._machine.files import read_text, reporting_os_errors, sync
 
 KUBELET = "kubelet"
 
@@ -27,22 +27,22 @@ _STATIC_POD_PATH = re.compile(r"^staticPodPath: *[\"']?([^\s\"'#]+)", re.MULTILI
 _IDENTIFYING_FLAG = re.compile(r"--(?:data-dir|name|initial-advertise-peer-urls)=")
 
 
-def find_pod_by_arguments(arguments: t.Sequence[str]) -> Keeper | None:
+def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches."""
     return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 
 
-def find_pod_by_data_dir(data_dir: str) -> Keeper | None:
+def find_pod_by_data_dir(data_dir: str) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
     The server need not be running.
     """
     keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.
-    return keeper if keeper is None or os.path.exists(keeper.name) else Keeper(KUBELET, keeper.name)
+    return keeper if keeper is None or os.path.exists(keeper.name) else Supervisor(KUBELET, keeper.name)
 
 
-def has_active_manifest(keeper: Keeper) -> bool:
+def has_active_manifest(keeper: Supervisor) -> bool:
     """Return whether the supervisor is the kubelet and its manifest is in the manifest directory.
 
     After an adoption, this means that kubeadm has rewritten the manifest, and the kubelet runs the pod again.
@@ -50,13 +50,13 @@ def has_active_manifest(keeper: Keeper) -> bool:
     return keeper.kind == KUBELET and os.path.exists(keeper.name)
 
 
-def _find_pod(words: t.Sequence[str]) -> Keeper | None:
+def _find_pod(words: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as a supervisor if a manifest, active or moved away, contains all ``words``, else ``None``.
 
     The supervisor's ``name`` is the manifest's path in the manifest directory. Its ``problem`` is set if the kubelet is
     down, or if the manifest cannot be moved.
     """
-    commands = map(_process.arguments, _process.every())
+    commands = map(_process.arguments, _process.all_pids())
     kubelet = next((own for own in commands if own and os.path.basename(own[0]) == KUBELET), None)
     directory = manifest_directory(kubelet or ())
     name, moved = _find_manifest(directory, words), _find_manifest(os.path.dirname(directory), words)
@@ -72,7 +72,7 @@ def _find_pod(words: t.Sequence[str]) -> Keeper | None:
     elif name and os.path.lexists(moved_manifest_path(path)):
         problem = f"{moved_manifest_path(path)} already exists, and the pod's manifest would be moved to that path"
         remedy = f"Move {moved_manifest_path(path)} to another directory."
-    return Keeper(KUBELET, path, problem=problem, remedy=remedy)
+    return Supervisor(KUBELET, path, problem=problem, remedy=remedy)
 
 
 def manifest_directory(kubelet: t.Sequence[str]) -> str:
@@ -107,7 +107,7 @@ def restore(manifest: str) -> None:
 
 
 def _move(source: str, target: str) -> None:
-    with changing(source, f"moved to {target}", ServiceError):
+    with reporting_os_errors(source, f"moved to {target}", ServiceError):
         os.rename(source, target)
         sync(os.path.dirname(target))
 

@@ -11,16 +11,16 @@ import os
 import re
 import typing as t
 
-from .._core.model import Keeper, RunCommand
+from .._core.model import RunCommand, Supervisor
 from .._core.settings.container_mappings import (
-    ends_with_container,
-    labels_of,
+    container_labels,
+    container_scheduler,
+    containing_volume,
+    is_deleted_with_container,
+    is_reachable_by_clients,
     published_ports,
-    reaches_clients,
     restart_policy,
-    scheduler_of,
     shares_network,
-    volume_of,
 )
 from .._deployment.containers import ENGINES, Engine
 from .._deployment.service import Service
@@ -47,7 +47,7 @@ def find_containerized_server(directories: t.Iterable[str]) -> int:
     return next((pid for pid, path in data_in_containers().items() if path and os.path.realpath(path) in places), 0)
 
 
-def find_supervisor(pid: int, service: str, run: RunCommand) -> Keeper | None:
+def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
     :param service: the name of the unit that would replace the supervisor.
@@ -64,7 +64,7 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Keeper | None:
     return _with_takeover_problem(keeper, service, run)
 
 
-def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
+def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
     """Return the problem and remedy if a server would lose its data or its clients without its container.
 
     Both strings are empty if there is no such problem.
@@ -74,7 +74,7 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
             "its data is in the container itself, and would be lost with the container",
             "Replace the member with a new member that keeps its data in a directory of the host.",
         )
-    if os.path.ismount(volume_of(host_data_dir(pid)) or "/none"):
+    if os.path.ismount(containing_volume(host_data_dir(pid)) or "/none"):
         return (
             "its volume is only mounted while the container runs",
             "Mount the same file system at a host directory, and pass that directory to the container (--volume).",
@@ -82,7 +82,7 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
     if keeper.kind == KUBELET and _process.has_own_network(pid):
         return "its pod does not use the host's network", f"Set hostNetwork: true in {keeper.name}."
     process = _process.observe(pid) if keeper.ports is not None else None
-    if process is None or reaches_clients(process.environment, keeper.ports or {}):
+    if process is None or is_reachable_by_clients(process.environment, keeper.ports or {}):
         return "", ""
     remedy = (
         "Publish the client port at an address of the host that the clients can reach, and point the clients to it. "
@@ -91,7 +91,7 @@ def _obstacle(pid: int, keeper: Keeper) -> tuple[str, str]:
     return "its client port is not published on the host", remedy
 
 
-def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Keeper | None:
+def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
     Such a supervisor may start the server again at any time.
@@ -106,7 +106,7 @@ def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Ke
     return _with_takeover_problem(keeper, service.name, run)
 
 
-def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand) -> Keeper | None:
+def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it."""
     if keeper is None or keeper.problem:
         return keeper
@@ -122,7 +122,7 @@ def _with_takeover_problem(keeper: Keeper | None, service: str, run: RunCommand)
     return dataclasses.replace(keeper, problem=problem, remedy=remedy)
 
 
-def _can_disable_restarts(keeper: Keeper, run: RunCommand) -> bool:
+def _can_disable_restarts(keeper: Supervisor, run: RunCommand) -> bool:
     """Return whether a container with a restart policy can be kept from starting at the next boot."""
     if Engine(keeper.kind, run).can_set_restart_policy():
         return True
@@ -132,10 +132,10 @@ def _can_disable_restarts(keeper: Keeper, run: RunCommand) -> bool:
 def host_data_dir(pid: int) -> str:
     """Return a server's data directory on this host, or an empty string if only the container has the data."""
     process = _process.observe(pid)
-    return host_path(pid, _process.data_of(process)[0]) if process is not None else ""
+    return host_path(pid, _process.data_directories(process)[0]) if process is not None else ""
 
 
-def _find_container_by_pid(pid: int, run: RunCommand) -> Keeper | None:
+def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
     """Return the Docker or Podman container in which a process runs, as a supervisor, or ``None``.
 
     The result includes the published ports and any problem that prevents an adoption.
@@ -146,12 +146,12 @@ def _find_container_by_pid(pid: int, run: RunCommand) -> Keeper | None:
             if container["State"]["Pid"] in ancestors:
                 keeper = _container_supervisor(engine, container)
                 keeper = dataclasses.replace(keeper, unit=keeper.unit or _find_client_unit(engine.name, container))
-                scheduler, has_own_network = scheduler_of(container), _process.has_own_network(pid)
+                scheduler, has_own_network = container_scheduler(container), _process.has_own_network(pid)
                 problem = remedy = ""
                 if scheduler:
                     problem = f"{scheduler} would start another server with its data as soon as it stops"
                     remedy = f"First run the same container directly with {engine.name}, without {scheduler}."
-                elif ends_with_container(host_data_dir(pid), container):
+                elif is_deleted_with_container(host_data_dir(pid), container):
                     problem = (
                         f"its data is in an anonymous volume, which {engine.name} deletes when the container stops"
                     )
@@ -164,22 +164,22 @@ def _find_container_by_pid(pid: int, run: RunCommand) -> Keeper | None:
     return None
 
 
-def _container_supervisor(engine: Engine, container: t.Mapping[str, t.Any]) -> Keeper:
+def _container_supervisor(engine: Engine, container: t.Mapping[str, t.Any]) -> Supervisor:
     """Convert a container's ``inspect`` output to a supervisor, with the systemd unit from Podman's label."""
-    unit = labels_of(container).get("PODMAN_SYSTEMD_UNIT", "")
-    return Keeper(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
+    unit = container_labels(container).get("PODMAN_SYSTEMD_UNIT", "")
+    return Supervisor(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
 
 
-def _unsupported_supervisor(pid: int) -> Keeper:
+def _unsupported_supervisor(pid: int) -> Supervisor:
     """Return a supervisor that prevents an adoption, for any other runtime, such as rootless Podman or runc."""
     unit = _process.systemd_unit(pid)
     problem = f"it is in a container{f' of {unit}' if unit else ''} that is not run by rootful Docker or Podman"
     data = host_data_dir(pid) or "a directory of the host"
     remedy = f"First run the server with rootful Docker or Podman, or without a container, with the data in {data}."
-    return Keeper("rootless", unit, problem=problem, remedy=remedy)
+    return Supervisor("rootless", unit, problem=problem, remedy=remedy)
 
 
-def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Keeper | None:
+def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Supervisor | None:
     """Return the most recently started unmanaged etcd container that mounts this data, as a supervisor, or ``None``."""
     path = os.path.realpath(data_dir)
     for engine in (Engine(name, run) for name in ENGINES):
@@ -209,7 +209,7 @@ def _find_client_unit(engine: str, container: t.Mapping[str, t.Any]) -> str:
     The client's command line may not name the container, so the image and the command are compared, too.
     """
     name, config = container["Name"].lstrip("/"), container["Config"]
-    for pid in _process.every():
+    for pid in _process.all_pids():
         words = [*_process.arguments(pid)]
         if words and os.path.basename(words[0]) == engine:
             command = words[words.index(config["Image"]) + 1 :] if config["Image"] in words else None

@@ -16,7 +16,7 @@ import time
 import typing as t
 
 from .._core.errors import ServiceError
-from .._core.model import Keeper, RunCommand
+from .._core.model import RunCommand, Supervisor
 from .._deployment.containers import Engine
 from .._deployment.service import Service
 from .._machine import process as _process
@@ -46,7 +46,7 @@ class SupervisorDriver(t.Protocol):
 class StaticPodDriver:
     """A driver that controls a static pod by moving its manifest."""
 
-    keeper: Keeper
+    keeper: Supervisor
 
     def retire(self) -> list[str]:
         _static_pods.remove_manifest(self.keeper.name)
@@ -63,7 +63,7 @@ class StaticPodDriver:
 class ContainerDriver:
     """A driver for a Docker or Podman container. ``service`` is used if a unit runs the container."""
 
-    keeper: Keeper
+    keeper: Supervisor
     engine: Engine
     service: Service
 
@@ -93,14 +93,14 @@ class ContainerDriver:
         return 0.0
 
 
-class Keepers:
+class SupervisorControl:
     """Stop and restart operations for a server under any supervisor. ``service`` is the instance's own unit."""
 
     def __init__(self, service: Service, run: RunCommand) -> None:
         self._service = service
         self._run = run
 
-    def stop(self, keeper: Keeper, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
+    def stop(self, keeper: Supervisor, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
         """Stop a server permanently, and wait until its process has exited. Return notes for the user.
 
         :param pid: the PID of the server, or 0 for a server that is down but that its supervisor might start again.
@@ -121,25 +121,25 @@ class Keepers:
             time.sleep(_POLL_SECONDS)
         return notes
 
-    def pause(self, keeper: Keeper, pid: int) -> None:
+    def pause(self, keeper: Supervisor, pid: int) -> None:
         """Stop a server, but keep its container's restart policy. A static pod can only be stopped permanently."""
         if keeper.kind == _static_pods.KUBELET:
             self.stop(keeper, pid)
         else:
             Engine(keeper.kind, self._run).stop_container(keeper.name)
 
-    def retire(self, keeper: Keeper) -> list[str]:
+    def retire(self, keeper: Supervisor) -> list[str]:
         """Ask a supervisor to stop its server permanently, which may happen later. Return notes for the user."""
         return self._driver(keeper).retire()
 
-    def restore(self, keeper: Keeper) -> None:
+    def restore(self, keeper: Supervisor) -> None:
         """Ask a supervisor to run its server as before.
 
         :raises ServiceError: the supervisor cannot start the server.
         """
         self._driver(keeper).restore()
 
-    def _driver(self, keeper: Keeper) -> SupervisorDriver:
+    def _driver(self, keeper: Supervisor) -> SupervisorDriver:
         if keeper.kind == _static_pods.KUBELET:
             return StaticPodDriver(keeper)
         return ContainerDriver(keeper, Engine(keeper.kind, self._run), self._service)

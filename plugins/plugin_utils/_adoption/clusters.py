@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._core.address import host_of, is_loopback
+from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
@@ -241,7 +241,7 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
     if len({server.observed.system.addresses for server in voters}) < 2:
         return
     for server in voters:
-        if listens_on_loopback_only(server.observed.running) and not is_loopback(host_of(server.member.peer_urls[0])):
+        if listens_on_loopback_only(server.observed.running) and not is_loopback(url_host(server.member.peer_urls[0])):
             _refuse(
                 server.host,
                 "it accepts clients only on its loopback address, so the other members cannot check its health before "
@@ -279,7 +279,7 @@ def _refuse_members_without_host(
         # With two data centers, only a learner's own host shows whether it is a standby member.
         if member.is_learner and not allows_standby_members(hosts[0].observed):
             _refuse_learner(member.label, member.id, hosts[0].observed, refusals)
-        address, peer_urls = host_of(member.peer_urls[0]), ", ".join(member.peer_urls)
+        address, peer_urls = url_host(member.peer_urls[0]), ", ".join(member.peer_urls)
         own = next((server.host for server in servers if address in server.observed.system.addresses), "")
         neighbour = next((server for server in hosts if server.others and own in ("", server.host)), None)
         if (neighbour.host if neighbour is not None else own) in refusals:

@@ -15,9 +15,9 @@ import typing as t
 
 import yaml
 
-from ...module_utils._core.address import ip_of, is_host_name
+from ...module_utils._core.address import is_host_name, parse_ip
 from ...module_utils._core.model import Member, ObservedHost
-from ...module_utils._core.settings.surroundings import NETWORK, directives, without
+from ...module_utils._core.settings.surroundings import NETWORK, directives, lost_directives
 from ...module_utils._core.text import literal, printable, quoted
 from .._desired.unit import template
 from .standby import environment_after_switchover, name_primary_datacenter, standby_datacenter
@@ -41,7 +41,9 @@ class Template(str):
     """A string with Jinja expressions that Ansible must evaluate. Braces in other strings are literal."""
 
 
-def split(by_host: t.Mapping[str, Variables], expressions: Expressions) -> tuple[Variables, dict[str, Variables]]:
+def split_shared_variables(
+    by_host: t.Mapping[str, Variables], expressions: Expressions
+) -> tuple[Variables, dict[str, Variables]]:
     """Split the hosts' variables, and return the group variables and the remaining variables of each host.
 
     A variable becomes a group variable if all hosts have the same value, or if the values only differ by
@@ -65,7 +67,7 @@ def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expres
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
         settings = t.cast("t.Mapping[str, Variables]", values)
-        shared, rest = split(settings, expressions)
+        shared, rest = split_shared_variables(settings, expressions)
         return None if any(rest.values()) else shared
     if len(values) == 1 and name in _PER_HOST_VARIABLES:
         return None
@@ -182,7 +184,7 @@ def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.S
     usable = len({*member_names}) == len(member_names) and all(
         is_host_name(name) and name not in (*_OTHER_GROUPS, "default") for name in member_names
     )
-    if not usable or any(ip_of(server.host) is None for hosts in clusters for server in hosts):
+    if not usable or any(parse_ip(server.host) is None for hosts in clusters for server in hosts):
         return clusters
     return tuple(
         tuple(
@@ -235,13 +237,13 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
     needed = {server.host: _without_defaults(server, described[server.host], overridden) for server in hosts}
     words = _template_variables(hosts)
     settings = {host: {"etcd_settings": variables.pop("etcd_settings", {})} for host, variables in needed.items()}
-    shared_settings, own_settings = split(settings, {**_address_variable(hosts, described), **words})
+    shared_settings, own_settings = split_shared_variables(settings, {**_address_variable(hosts, described), **words})
     if "{{ etcd_address }}" in str(shared_settings):
         needed = {
             host: {"etcd_address": described[host]["etcd_address"], **variables} for host, variables in needed.items()
         }
-    shared, own = split(needed, words)
-    connection, own_connection = split({server.host: dict(server.connection) for server in hosts}, {})
+    shared, own = split_shared_variables(needed, words)
+    connection, own_connection = split_shared_variables({server.host: dict(server.connection) for server in hosts}, {})
     login: Variables = {"etcd_auth_user": user} if user not in ("", "root") else {}
     voters = [server for server in hosts if not server.member.is_learner]
     downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _MIN_VOTERS_WITHOUT_DOWNTIME else {}
@@ -273,7 +275,7 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
 def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
     """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host."""
     words = {"inventory_hostname": {server.host: server.host for server in hosts}}
-    if any("." in server.host and ip_of(server.host) is None for server in hosts):
+    if any("." in server.host and parse_ip(server.host) is None for server in hosts):
         words["inventory_hostname_short"] = {server.host: server.host.partition(".")[0] for server in hosts}
     if all("ansible_host" in server.connection for server in hosts):
         words["ansible_host"] = {server.host: str(server.connection["ansible_host"]) for server in hosts}
@@ -308,7 +310,7 @@ def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
         f"{name}={value}"
         for server in hosts
         if server.observed.process is not None
-        for name, values in without(server.observed.process.surroundings, unit).items()
+        for name, values in lost_directives(server.observed.process.surroundings, unit).items()
         for value in values
         if name != NETWORK
     }

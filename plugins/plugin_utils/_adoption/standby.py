@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 import urllib.parse
 
-from ...module_utils._core.address import bracketed, host_of
+from ...module_utils._core.address import bracketed, url_host
 from ...module_utils._core.model import Member, ObservedHost
 from .._desired.datacenters import STANDS_BY
 from .._desired.variables import MAX_LEARNERS
@@ -48,7 +48,7 @@ def environment_after_switchover(
     """
     hosts = {
         _listen_host(voter): _listen_host(standby),
-        host_of(voter_member.peer_urls[0]): host_of(standby_member.peer_urls[0]),
+        url_host(voter_member.peer_urls[0]): url_host(standby_member.peer_urls[0]),
     }
     ports = {_client_port(voter): _client_port(standby)}
     urls = [_translate_url(url.strip(), hosts, ports) for url in voter.running.get(_LISTEN_CLIENTS, "").split(",")]
@@ -57,7 +57,7 @@ def environment_after_switchover(
 
 def _listen_host(observed: ObservedHost) -> str:
     """Return the host part of the first URL on which a server listens for peers."""
-    return host_of(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
+    return url_host(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
 
 
 def _client_port(observed: ObservedHost) -> int | None:

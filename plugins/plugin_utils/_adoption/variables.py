@@ -16,16 +16,16 @@ import posixpath
 import typing as t
 import urllib.parse
 
-from ...module_utils._core.address import bracketed, ip_of, is_loopback, unreachable
+from ...module_utils._core.address import bracketed, is_loopback, parse_ip, unreachable_reason
 from ...module_utils._core.model import Member, ObservedHost, ObservedPath
-from ...module_utils._core.settings.container_mappings import volume_of
+from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.version import Version
-from .._desired.member import unset_address
-from .._desired.setting_checks import INTEGER, OWNED
-from .._desired.settings import environment_variable, format_nanoseconds, format_value, in_effect, names, setting
-from .._desired.tls import OWN_SETTINGS, is_managed
-from .._desired.variables import Connections, MemberSpec, own_settings
-from .._planner.adoption import has_to_move, separate_config_dir
+from .._desired.member import default_member_address
+from .._desired.setting_checks import INTEGER, RESERVED_SETTINGS
+from .._desired.settings import effective_value, environment_variable, format_nanoseconds, format_value, names, setting
+from .._desired.tls import USER_TLS_SETTINGS, is_managed
+from .._desired.variables import Connections, MemberSpec, role_settings
+from .._planner.adoption import must_move_data, separate_config_dir
 
 Variables = t.Dict[str, object]
 
@@ -81,7 +81,7 @@ def server_variables(
         peer_port=peer_port,
     )
     spec, settings = _with_settings(spec, environment)
-    if has_to_move(str(settings.get("wal-dir", ""))):
+    if must_move_data(str(settings.get("wal-dir", ""))):
         settings.pop("wal-dir")  # the WAL moves into the data directory
     if "log-outputs" in settings:
         settings["log-outputs"] = _log_outputs_on_host(str(settings["log-outputs"]), spec.service)
@@ -109,7 +109,7 @@ def _log_outputs_on_host(outputs: str, service: str) -> str:
     Only root can enter the directories of a container engine, and the engine deletes a volume without a container.
     """
     return ",".join(
-        f"/var/log/{service}/{posixpath.basename(output)}" if volume_of(output) else output
+        f"/var/log/{service}/{posixpath.basename(output)}" if containing_volume(output) else output
         for output in outputs.split(",")
     )
 
@@ -121,10 +121,10 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
     if the server listens on loopback.
     """
     address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
-    if not unreachable(address, alone=True):
+    if not unreachable_reason(address, alone=True):
         return address, port
     listens_on = _first_host_and_port(observed.running.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL, PEER_PORT)[0]
-    return "127.0.0.1" if is_loopback(listens_on) else unset_address(observed), port
+    return "127.0.0.1" if is_loopback(listens_on) else default_member_address(observed), port
 
 
 def _data_dir_variables(observed: ObservedHost) -> Variables:
@@ -133,7 +133,7 @@ def _data_dir_variables(observed: ObservedHost) -> Variables:
     Data that cannot stay in its directory moves to ``/var/lib/SERVICE``. For a container, the current directory is then
     named in ``etcd_former_data_dir``, because nothing else shows which member the data belongs to.
     """
-    if not has_to_move(observed.data.path):
+    if not must_move_data(observed.data.path):
         return {"etcd_data_dir": observed.data.path, "etcd_former_data_dir": ""}
     is_contained = observed.process is not None and observed.process.keeper is not None
     former = observed.data.path if is_contained else ""
@@ -152,7 +152,7 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
     translated = []
     for url in map(str.strip, urls.split(",")):
         host, port = _first_host_and_port(url, CLIENT_PORT)
-        places = published.get(str(port)) if host and unreachable(host) else None
+        places = published.get(str(port)) if host and unreachable_reason(host) else None
         translated.append(f"{url.rpartition(':')[0]}:{places[0].rpartition(':')[2]}" if places else url)
     return ",".join(translated)
 
@@ -173,7 +173,7 @@ def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
     usable = []
     for url in map(str.strip, urls.split(",")):
         (host, port), scheme = _first_host_and_port(url, CLIENT_PORT), url.partition("://")[0]
-        is_useless = scheme in ("http", "https") and unreachable(host, alone=alone)
+        is_useless = scheme in ("http", "https") and unreachable_reason(host, alone=alone)
         usable.append(f"{scheme}://{bracketed(address)}:{port}" if is_useless else url)
     return ",".join(dict.fromkeys(usable))
 
@@ -182,7 +182,7 @@ def role_defaults(observed: ObservedHost, variables: Variables, host: str) -> Va
     """Return the role's default for each variable that ``server_variables`` describes, for this host."""
     return {
         "etcd_name": host,
-        "etcd_address": unset_address(observed),
+        "etcd_address": default_member_address(observed),
         "etcd_datacenter": "",
         "etcd_listen_address": "",
         "etcd_client_port": CLIENT_PORT,
@@ -241,7 +241,7 @@ def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[
         spec = dataclasses.replace(spec, connections=_connections(environment))
     urls = environment.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL
     listens_on = _first_host_and_port(urls.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
-    addresses = dict.fromkeys(["", *([listens_on] if ip_of(listens_on) is not None else [])])
+    addresses = dict.fromkeys(["", *([listens_on] if parse_ip(listens_on) is not None else [])])
     described = [
         (candidate, _differing_settings(candidate, environment))
         for candidate in (dataclasses.replace(spec, listen_address=address) for address in addresses)
@@ -259,16 +259,18 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
     """Return the settings whose effective values in the environment differ from what the role derives from the spec."""
     version = Version.parse(spec.version)
-    own = own_settings(spec)
-    certificates = [name for name in OWN_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []
+    own = role_settings(spec)
+    certificates = [name for name in USER_TLS_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []
     settings: Variables = {}
     # The TLS and URL settings come last, in a fixed order.
-    for name in sorted(names(version), key=lambda name: OWN_SETTINGS.index(name) if name in OWN_SETTINGS else -1):
-        if name in OWNED or name in _VARIABLES or name in certificates or name.startswith("discovery"):
+    for name in sorted(
+        names(version), key=lambda name: USER_TLS_SETTINGS.index(name) if name in USER_TLS_SETTINGS else -1
+    ):
+        if name in RESERVED_SETTINGS or name in _VARIABLES or name in certificates or name.startswith("discovery"):
             continue
         present = environment.get(environment_variable(name), "")
-        value = in_effect(name, present, version)
-        if value != in_effect(name, format_value(name, own[name]) if name in own else None, version):
+        value = effective_value(name, present, version)
+        if value != effective_value(name, format_value(name, own[name]) if name in own else None, version):
             settings[name] = _to_yaml_value(name, present.strip() or value, value)
     return settings
 
@@ -278,7 +280,7 @@ def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
 
     Other values stay strings.
 
-    :param in_one_spelling: the value as normalized by ``in_effect``.
+    :param in_one_spelling: the value as normalized by ``effective_value``.
     """
     described = setting(name)
     kind = described.kind if described is not None else ""

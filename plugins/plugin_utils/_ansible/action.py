@@ -13,7 +13,7 @@ import typing as t
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 
-from ...module_utils._core.duration import epoch_of
+from ...module_utils._core.duration import parse_time
 from ...module_utils._core.errors import InvalidInput, QuorumError
 from ...module_utils._machine import config_file_exchange
 from ...module_utils._machine.files import read_text
@@ -145,6 +145,6 @@ def with_epoch(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     if not options.get("moment"):
         return dict(options)
     try:
-        return {**options, "moment": str(epoch_of(str(options["moment"])))}
+        return {**options, "moment": str(parse_time(str(options["moment"])))}
     except ValueError as error:
         raise InvalidInput(f"moment: {error}.") from None

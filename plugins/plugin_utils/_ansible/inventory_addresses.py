@@ -11,8 +11,8 @@ import contextlib
 import socket
 import typing as t
 
-from ...module_utils._core.address import ip_of, is_host_name
-from ...module_utils._machine.waiting import started
+from ...module_utils._core.address import is_host_name, parse_ip
+from ...module_utils._machine.waiting import start_in_thread
 from .compat import raw_variables
 
 _LOOKUP_TIMEOUT_SECONDS = 2.0
@@ -33,7 +33,7 @@ def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str
         target = target if isinstance(target, str) else host
         facts = own.get("ansible_facts") or {}
         for address in (target, *facts.get("all_ipv4_addresses", ()), *facts.get("all_ipv6_addresses", ())):
-            hosts_by_address.setdefault(str(ip_of(str(address))), host)
+            hosts_by_address.setdefault(str(parse_ip(str(address))), host)
         if is_host_name(target):
             hosts_by_name.setdefault(target, host)
         if all(address in hosts_by_address for address in addresses):
@@ -54,7 +54,7 @@ def _resolve(hosts_by_name: t.Mapping[str, str]) -> dict[str, str]:
                     for answer in socket.getaddrinfo(name, None, type=socket.SOCK_STREAM):
                         resolved[str(answer[4][0])] = hosts_by_name[name]
 
-    workers = [started(resolve_pending) for _thread in range(min(len(pending), _LOOKUP_THREADS))]
+    workers = [start_in_thread(resolve_pending) for _thread in range(min(len(pending), _LOOKUP_THREADS))]
     concurrent.futures.wait(workers, _LOOKUP_TIMEOUT_SECONDS)
     pending.clear()
     return dict(resolved)

@@ -21,7 +21,7 @@ import os
 import re
 import typing as t
 
-from ...module_utils._machine.files import held, read_text, remove_file, write_whole
+from ...module_utils._machine.files import file_lock, read_text, remove_file, write_atomically
 from .compat import ansible_setting, is_ignored_in_inventory
 
 HIDDEN = ".etcd"
@@ -33,7 +33,7 @@ _IGNORED_IN_GIT = ("*.db", "*.db.json", "*.db.ids", ".quorum.etcd-*")
 _LEGACY_PATH = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)", re.DOTALL)
 
 
-def existing(path: str) -> str:
+def existing_path(path: str) -> str:
     """Return ``path``, or its legacy or hidden counterpart if only the counterpart exists.
 
     ``path`` is checked twice, because another run may move the directory to its hidden name between the checks.
@@ -52,8 +52,8 @@ def locked_against_move(path: str) -> t.Iterator[str]:
         if _inventory_directory(path):
             # If the lock cannot be created, the legacy directory does not exist, or this user cannot move it either.
             with contextlib.suppress(OSError):
-                stack.enter_context(held(os.path.join(_counterpart_path(path), _MOVE_LOCK)))
-        yield existing(path)
+                stack.enter_context(file_lock(os.path.join(_counterpart_path(path), _MOVE_LOCK)))
+        yield existing_path(path)
 
 
 def ignore_snapshots_in_git(directory: str) -> None:
@@ -65,7 +65,7 @@ def ignore_snapshots_in_git(directory: str) -> None:
     lines = read_text(path).splitlines()
     missing = [pattern for pattern in _IGNORED_IN_GIT if pattern not in lines]
     if missing:
-        write_whole(path, "".join(f"{line}\n" for line in (*lines, *missing)), 0o644)
+        write_atomically(path, "".join(f"{line}\n" for line in (*lines, *missing)), 0o644)
 
 
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
@@ -73,7 +73,7 @@ def ignore_earlier_snapshots_in_git(directory: str) -> None:
 
     An earlier version may have copied snapshots there without that file. Write errors are ignored.
     """
-    pattern = glob.escape(existing(directory))
+    pattern = glob.escape(existing_path(directory))
     for snapshot_directory in {
         os.path.dirname(path) for end in ("", "-*") for path in glob.glob(f"{pattern}{end}/*.db")
     }:
@@ -81,7 +81,7 @@ def ignore_earlier_snapshots_in_git(directory: str) -> None:
             ignore_snapshots_in_git(snapshot_directory)
 
 
-def shared(paths: t.Sequence[str]) -> str:
+def common_default_directory(paths: t.Sequence[str]) -> str:
     """Choose one default directory for a cluster whose hosts come from inventories in different directories.
 
     Return the first of the paths that exists, or else the first path. Return an empty string unless all paths are the
@@ -90,7 +90,7 @@ def shared(paths: t.Sequence[str]) -> str:
     names = {path.rpartition(f"/{HIDDEN}/")[2] for path in paths if _inventory_directory(path)}
     if len(names) != 1 or not all(map(_inventory_directory, paths)):
         return ""
-    return next((path for path in paths if os.path.exists(existing(path))), paths[0])
+    return next((path for path in paths if os.path.exists(existing_path(path))), paths[0])
 
 
 def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
@@ -98,7 +98,7 @@ def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     return (*(variables.get("ansible_inventory_sources") or ()), *ansible_setting("DEFAULT_HOST_LIST"))
 
 
-def keep_out(
+def move_out_of_inventory(
     paths: t.Mapping[str, str], sources: t.Collection[str], *, check_mode: bool
 ) -> tuple[list[str], list[str]]:
     """Move legacy directories that Ansible would parse as an inventory to their hidden paths.
@@ -148,7 +148,7 @@ def _move(former: str, path: str) -> bool:
     parent = os.path.dirname(former)
     with contextlib.ExitStack() as stack:
         with contextlib.suppress(FileNotFoundError):  # another run has moved it
-            stack.enter_context(held(os.path.join(former, _MOVE_LOCK)))
+            stack.enter_context(file_lock(os.path.join(former, _MOVE_LOCK)))
         moves = os.path.isdir(former)
         if moves:
             if os.path.islink(former) or os.path.islink(parent):

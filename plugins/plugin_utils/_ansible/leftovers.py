@@ -15,7 +15,7 @@ import typing as t
 MARK = f".quorum.etcd-{socket.gethostname()}-"
 
 
-def mark_of(process: int) -> str:
+def process_mark(process: int) -> str:
     """Return the file name suffix that marks a file as temporary to the process with this ID on this machine."""
     return f"{MARK}{process}"
 

@@ -17,7 +17,7 @@ from jinja2 import Environment, meta
 
 from ...module_utils._core.errors import Refused
 from .._desired.errors import fatal
-from .._desired.parse import parsed, variables_of_fields
+from .._desired.parse import convert_field, variables_of_fields
 from .._desired.users import without_secrets
 from .._desired.variables import MemberSpec
 from .compat import (
@@ -65,7 +65,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
 
     def __getitem__(self, name: str) -> t.Any:
         if name not in self._values:
-            evaluated = value_of(self._templar, name, self.raw)
+            evaluated = evaluate_variable(self._templar, name, self.raw)
             self._values.update(evaluated)
             self._known.update(evaluated)
         return self._values[name]
@@ -142,7 +142,7 @@ def find_templates(value: t.Any) -> t.Iterator[str]:
             yield from find_templates(item)
 
 
-def spec_of(
+def evaluate_spec_fields(
     variables: TaskVariables,
     computed: t.Mapping[str, str],
     unset_version: t.Callable[[t.Mapping[str, t.Any]], str],
@@ -164,11 +164,11 @@ def spec_of(
         if field == "version" and not variables.get(name):
             variables = variables.changed({name: unset_version(fields)})
         with contextlib.suppress(KeyError):  # the value is ``omit``
-            fields[field] = parsed(field, without_secrets(field, variables[name]))
+            fields[field] = convert_field(field, without_secrets(field, variables[name]))
     return fields
 
 
-def value_of(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def evaluate_variable(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Template a variable, and return ``{name: value}``, or an empty dictionary if it evaluates to ``omit``."""
     evaluated: dict[str, t.Any] = templar.template({name: variables[name]})
     # Before ansible-core 2.19, an omitted value is a string.
@@ -191,7 +191,7 @@ def _variables_in_template(template: str) -> frozenset[str]:
     return frozenset(meta.find_undeclared_variables(Environment(autoescape=True).parse(template)))
 
 
-def refuse_free(task: t.Any) -> None:
+def require_linear_strategy(task: t.Any) -> None:
     """Check that the play uses a strategy in which hosts wait for each other, such as ``linear``.
 
     :raises Refused: the strategy is ``free`` or any other that is not known to be linear.

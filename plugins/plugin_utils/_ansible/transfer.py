@@ -23,19 +23,19 @@ import time
 import typing as t
 import urllib.parse
 
-from ...module_utils._backup.snapshot.files import space_for
+from ...module_utils._backup.snapshot.files import required_space
 from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import size_text
 from ...module_utils._core.version import Version
-from ...module_utils._deployment.releases.desired import SUMS, is_on_controller, top_of
-from ...module_utils._machine.files import no_space, read_text, remove_whole
-from ...module_utils._machine.process import below
+from ...module_utils._deployment.releases.desired import SUMS, archive_base_name, is_on_controller
+from ...module_utils._machine.files import no_space_error, read_text, remove_path
+from ...module_utils._machine.process import descendants
 from .._desired.parse import TYPES
 from .action import Action, Result
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
-from .leftovers import MARK, abandoned, find_abandoned, mark_of
+from .leftovers import MARK, abandoned, find_abandoned, process_mark
 from .output import show
 
 _PROGRESS_INTERVAL_SECONDS = 30.0  # how often a long operation shows its progress
@@ -60,7 +60,7 @@ class _RemoteDirectoryAction(Action):
     def _sweep(self, directory: str) -> None:
         """Mark a remote directory with this process's ID, and remove sibling directories whose processes have ended."""
         quote = shlex.quote
-        mark = quote(os.path.join(directory, mark_of(os.getpid())))
+        mark = quote(os.path.join(directory, process_mark(os.getpid())))
         others = quote(os.path.dirname(directory.rstrip("/")))
         listing = self._remote.run(f"touch {mark}; ls -d {others}/*/{quote(MARK)}*")
         abandoned_directories = [quote(os.path.dirname(path)) for path in abandoned(listing.splitlines())]
@@ -98,8 +98,8 @@ class TransferringAction(_RemoteDirectoryAction):
             all_options = dict(options)
             for option, path in (upload or {}).items():
                 size = os.path.getsize(path)
-                if self._free(remote_directory) < space_for(size):
-                    return {"failed": True, "msg": str(no_space(path, remote_directory))}
+                if self._free(remote_directory) < required_space(size):
+                    return {"failed": True, "msg": str(no_space_error(path, remote_directory))}
                 with _showing_progress(
                     functools.partial(_read_offset, path), f"copying {path}: {{}} of {size_text(size)} so far"
                 ):
@@ -133,12 +133,12 @@ class TransferringAction(_RemoteDirectoryAction):
         os.makedirs(directory, mode=0o700, exist_ok=True)
         ignore_snapshots_in_git(directory)
         for path in find_abandoned(os.path.join(glob.escape(directory), "")):
-            remove_whole(path)
+            remove_path(path)
         descriptions = {name: os.path.join(directory, f"{name.rpartition('.db')[0]}.db.json") for name in names}
         missing = [name for name in names if not os.path.exists(descriptions[name])]
         # Connections create the file with a mode of their choice, and other users may be able to read the directory.
-        private = os.path.join(directory, mark_of(os.getpid()))
-        remove_whole(private)
+        private = os.path.join(directory, process_mark(os.getpid()))
+        remove_path(private)
         os.mkdir(private, 0o700)
         try:
             for name in missing:
@@ -148,7 +148,7 @@ class TransferringAction(_RemoteDirectoryAction):
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)
         finally:
-            remove_whole(private)
+            remove_path(private)
 
 
 class CopyingAction(_RemoteDirectoryAction):
@@ -232,7 +232,7 @@ def _showing_progress(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
 
 def _read_offset(path: str) -> int:
     """Return the highest offset at which this process or a descendant has a file open, or 0 if none has it open."""
-    places = [place for pid in (os.getpid(), *below(os.getpid())) for place in glob.glob(f"/proc/{pid}/fd/*")]
+    places = [place for pid in (os.getpid(), *descendants(os.getpid())) for place in glob.glob(f"/proc/{pid}/fd/*")]
     infos = [
         read_text(place.replace("/fd/", "/fdinfo/"))
         for place in places
@@ -262,7 +262,7 @@ def _archive_names(wanted: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]
     version = Version.parse_or_none(str(options.get("version")))
     if architecture is None or version is None:
         return []
-    name = f"{top_of(version, architecture[1])}.tar.gz"
+    name = f"{archive_base_name(version, architecture[1])}.tar.gz"
     return [f"v{version}/{name}", name]
 
 

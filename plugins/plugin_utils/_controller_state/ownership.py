@@ -24,13 +24,13 @@ import shutil
 import typing as t
 
 from ...module_utils._backup.snapshot.files import snapshots
-from ...module_utils._core.address import host_of
+from ...module_utils._core.address import url_host
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.identity import Identity, known_ids
 from ...module_utils._core.model import decode, encode
 from ...module_utils._instance.tls.lock_file import locked_directory
-from ...module_utils._machine.files import list_directory, read_text, write_whole
-from .._ansible.inventory_dir import HIDDEN, existing, locked_against_move
+from ...module_utils._machine.files import list_directory, read_text, write_atomically
+from .._ansible.inventory_dir import HIDDEN, existing_path, locked_against_move
 from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
     Directory,
@@ -51,7 +51,7 @@ def read_owner(directory: str) -> NamedCluster | None:
 
     :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
-    path = os.path.join(existing(directory), OWNER_FILE)
+    path = os.path.join(existing_path(directory), OWNER_FILE)
     text = read_text(path)
     try:
         return decode(NamedCluster, json.loads(text)) if text else None
@@ -67,7 +67,7 @@ def read_directory(path: str) -> Directory:
     owner = read_owner(path)
     if owner is None:
         endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
-        hosts = frozenset(host_of(url) for url in endpoints if url)
+        hosts = frozenset(url_host(url) for url in endpoints if url)
         return Directory(path, is_original=is_original(path), endpoint_hosts=hosts)
     inventory_dir = path.rpartition(f"/{HIDDEN}/")[0]
     inventory_exists = any(os.path.exists(os.path.join(inventory_dir, name)) for name in owner.inventories)
@@ -112,7 +112,9 @@ def own_directory(
 
 def free_directory(path: str) -> str:
     """Return the first numbered sibling of the default directory that does not exist."""
-    return next(f"{path}-{number}" for number in itertools.count(2) if not os.path.exists(existing(f"{path}-{number}")))
+    return next(
+        f"{path}-{number}" for number in itertools.count(2) if not os.path.exists(existing_path(f"{path}-{number}"))
+    )
 
 
 def is_original(directory: str) -> bool | None:
@@ -122,16 +124,16 @@ def is_original(directory: str) -> bool | None:
     the CAs, which clones of a repository do not have.
     """
     parent, name = os.path.split(directory)
-    own = existing(os.path.join(os.path.dirname(parent), "pki", name))
+    own = existing_path(os.path.join(os.path.dirname(parent), "pki", name))
     with contextlib.suppress(OSError):
-        return os.path.samefile(existing(os.path.dirname(_etcdctl_variables(own).get("ETCDCTL_CACERT", ""))), own)
+        return os.path.samefile(existing_path(os.path.dirname(_etcdctl_variables(own).get("ETCDCTL_CACERT", ""))), own)
     return None
 
 
 def _etcdctl_variables(directory: str) -> dict[str, str]:
     """Return the variables in a CA directory's ``etcdctl.env``. A missing or malformed file has no variables."""
     with contextlib.suppress(ValueError):
-        words = shlex.split(read_text(os.path.join(existing(directory), "etcdctl.env")))
+        words = shlex.split(read_text(os.path.join(existing_path(directory), "etcdctl.env")))
         return dict(word.split("=", 1) for word in words if "=" in word)
     return {}
 
@@ -150,7 +152,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
         return path
     reached = {str(variables.get("ansible_host", host)) for host, variables in hostvars.items()}
     files = {os.path.basename(str(variables.get("inventory_file") or "")) for variables in hostvars.values()}
-    found = [each for each in owners if not reached.isdisjoint(map(host_of, owners[each].addresses))]
+    found = [each for each in owners if not reached.isdisjoint(map(url_host, owners[each].addresses))]
     listed_there = [each for each in found if not files.isdisjoint(owners[each].inventories)]
     if listed_there or len(found) == 1:
         return (listed_there or found)[0]
@@ -159,7 +161,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     raise InvalidInput(f"{path} can mean several clusters: {listed}.", remedy=remedy)
 
 
-def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
+def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
     """Return the controller directory for copies of a cluster's snapshots, given the configured ``path``.
 
     If possible, the directory has the same name as the CA directory, such as ``etcd-2``.
@@ -174,7 +176,7 @@ def own_copies(path: str, cluster: NamedCluster, authorities: str, *, reads: boo
     own = own_directory(own, cluster, asks=not reads)[0]
     if _is_only_reported(cluster, own):
         own = free_directory(path)
-    is_shared = reads and not os.path.exists(existing(own)) and (cluster.ids or read_owner(path) is None)
+    is_shared = reads and not os.path.exists(existing_path(own)) and (cluster.ids or read_owner(path) is None)
     return path if is_shared and not _is_only_reported(cluster, path) else own
 
 
@@ -183,7 +185,7 @@ def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
     return f"/{HIDDEN}/backups/" in directory and is_unsupported_claim(cluster, read_directory(directory))
 
 
-def with_former_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
+def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
     """Return the cluster with the IDs recorded in its directory, if its hosts have lost all data and report no ID.
 
     Hosts with data report their previous IDs themselves. Any other recorded ID belongs to a destroyed predecessor.
@@ -209,7 +211,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
         present = read_owner(directory)
         if compare_with_owner(cluster, read_directory(path)).verdict is Verdict.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
-        write_whole(os.path.join(directory, OWNER_FILE), render_owner(_merge_record(cluster, present)), 0o644)
+        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(_merge_record(cluster, present)), 0o644)
 
 
 def assign_directory(path: str, cluster: NamedCluster) -> None:
@@ -227,7 +229,7 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
     present = read_owner(path)
     if present is None or not cluster.claims_to_be(present):
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-            write_whole(os.path.join(directory, OWNER_FILE), render_owner(cluster), 0o644)
+            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(cluster), 0o644)
 
 
 @contextlib.contextmanager
@@ -250,7 +252,7 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
         return
     # A host can report any ID, including the ID of the cluster that owns the default directory.
     own_ids = set(cluster.ids).difference((read_owner(default) or NamedCluster()).ids)
-    for snapshot in snapshots(existing(default)):
+    for snapshot in snapshots(existing_path(default)):
         if snapshot.cluster_id in own_ids:
             target = os.path.join(path, os.path.basename(snapshot.path))
             # Copy the metadata first, because a snapshot only counts together with its metadata.

@@ -17,7 +17,7 @@ import dataclasses
 import enum
 import typing as t
 
-from ...module_utils._core.address import host_of
+from ...module_utils._core.address import url_host
 from ...module_utils._core.identity import Identity
 
 
@@ -271,7 +271,7 @@ def _weigh_unrecorded(
     """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster."""
 
     def has_endpoint(addresses: t.Iterable[str]) -> bool:
-        return _overlap(directory.endpoint_hosts, map(host_of, addresses))
+        return _overlap(directory.endpoint_hosts, map(url_host, addresses))
 
     snapshot_matches = restored is not None and (is_from_version_1_0(restored) or has_endpoint(restored.addresses))
     rules = (

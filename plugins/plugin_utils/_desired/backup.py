@@ -13,7 +13,7 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._core.duration import seconds_of
+from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
 from .errors import invalid
@@ -76,7 +76,7 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
     for name, value in lengths.items():
         if value:
             try:
-                seconds_of(value)
+                parse_duration(value)
             except ValueError as error:
                 wrong = ValidationError(name, f"{error}.", "Use a number with m, h, d or w.")
                 yield invalid("every", every=every) if name == "every" else wrong
@@ -87,7 +87,7 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
         yield ValidationError("dir", "is empty.", "Set it, for example to /var/backups/etcd.")
     elif is_temporary(directory):
         yield invalid("dir/hidden", directory=directory)
-    if not calendar_expression(seconds_of(every)):
+    if not calendar_expression(parse_duration(every)):
         yield invalid("every", every=every)
     if not keep:
         yield ValidationError("keep", "is empty, so the disk would fill up.", "Set it, for example to 7d.")
@@ -119,7 +119,7 @@ def _schedule_offset_seconds(cluster: str, every: int) -> int:
 
 
 def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Build the ``options`` argument of ``schedule`` from the fields of a host's ``MemberSpec``."""
+    """Build the ``options`` argument of ``render_schedule_files`` from the fields of a host's ``MemberSpec``."""
     names = {"directory": "backup_dir", "metrics": "backup_metrics_dir"}
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
@@ -131,7 +131,7 @@ def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: obj
     return {**restic, **({"ETCDCTL_USER": user, "ETCDCTL_PASSWORD": password} if user else {})}
 
 
-def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
+def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Render the files for scheduled backups, or return an empty dictionary if the schedule is off or invalid.
 
     The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
@@ -142,8 +142,8 @@ def schedule(options: t.Mapping[str, t.Any]) -> dict[str, str]:
         ``connection``. ``environment`` has the secret environment variables of etcdctl and restic.
     """
     try:
-        every, keep = seconds_of(str(options["every"])), seconds_of(str(options["keep"]))
-        log_every = 0 if is_off(options["log_every"]) else seconds_of(str(options["log_every"]))
+        every, keep = parse_duration(str(options["every"])), parse_duration(str(options["keep"]))
+        log_every = 0 if is_off(options["log_every"]) else parse_duration(str(options["log_every"]))
     except ValueError:
         return {}
     if not calendar_expression(every):
@@ -195,5 +195,5 @@ def _quote(path: str) -> str:
 
 
 def digest(files: t.Mapping[str, str]) -> str:
-    """Return the SHA-256 digest of the files from ``schedule``, or an empty string if there are no files."""
+    """Return the SHA-256 digest of the files from ``render_schedule_files``, or an empty string if there are no files."""
     return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest() if files else ""

@@ -65,7 +65,7 @@ def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
     return () if to in names else (invalid("etcd_failover_to", value=to, names=" or ".join(names) or "one of them"),)
 
 
-def serving(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
+def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
     """Return the names of the data centers that have voters.
 
     That is normally one data center, and both during a switchover. The result is empty if all of these hosts are
@@ -87,7 +87,7 @@ def serving(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
     return tuple(name for name in names if name in voting)
 
 
-def with_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) -> tuple[MemberSpec, ...]:
+def with_standby_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) -> tuple[MemberSpec, ...]:
     """Return the specs of one cluster with ``stands_by`` set for the members of the standby data center.
 
     While both data centers have voters, every member that is not a voter counts as a standby member. In a cluster
@@ -101,7 +101,7 @@ def with_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) 
     if not names:
         limits = [(host.environment or {}).get("ETCD_MAX_LEARNERS") for host in observed.values()]
         return tuple(dataclasses.replace(spec, had_learners=str(MAX_LEARNERS) in limits) for spec in specs)
-    voting = serving(specs, observed)
+    voting = voting_datacenters(specs, observed)
     if changes:
         to = specs[0].failover_to or specs[0].switchover_to
         voting = (to,) if to else voting[:1] or names[:1]

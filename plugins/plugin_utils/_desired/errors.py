@@ -23,7 +23,7 @@ def _texts() -> dict[str, dict[str, t.Any]]:
     return texts
 
 
-def filled(texts: t.Mapping[str, t.Any], code: str, *keys: str, **values: object) -> list[str]:
+def format_messages(texts: t.Mapping[str, t.Any], code: str, *keys: str, **values: object) -> list[str]:
     """Return the templates ``keys`` of an entry in a message catalog, each formatted with ``values``.
 
     :param code: the name of the entry in ``texts``, or ``NAME/CASE`` if the entry has several cases.
@@ -38,10 +38,12 @@ def invalid(code: str, subject: str = "", **values: object) -> ValidationError:
 
     :param subject: the variable that the error is about. The default is the part of ``code`` before the slash.
     """
-    return ValidationError(subject or code.partition("/")[0], *filled(_texts(), code, "problem", "remedy", **values))
+    return ValidationError(
+        subject or code.partition("/")[0], *format_messages(_texts(), code, "problem", "remedy", **values)
+    )
 
 
 def fatal(code: str, kind: type[QuorumError] = InvalidInput, **values: object) -> QuorumError:
     """Build, but do not raise, an exception of class ``kind`` from the entry ``code`` of ``errors.yml``."""
-    problem, remedy = filled(_texts(), code, "problem", "remedy", **values)
+    problem, remedy = format_messages(_texts(), code, "problem", "remedy", **values)
     return kind(problem, remedy=remedy)

@@ -13,7 +13,7 @@ from .settings_table import CHOICES, REPLACED_BY
 _GATES = "feature-gates"
 
 
-def settings_in(version: Version, settings: Settings) -> dict[str, object]:
+def translate_settings(version: Version, settings: Settings) -> dict[str, object]:
     """Return the settings translated for an older ``version``.
 
     A setting or feature gate that was renamed gets its previous name. Settings and values that the version does not

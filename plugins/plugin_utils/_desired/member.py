@@ -11,7 +11,7 @@ import dataclasses
 import typing as t
 import urllib.parse
 
-from ...module_utils._core.address import ip_of, is_loopback
+from ...module_utils._core.address import is_loopback, parse_ip
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, fill
 from ...module_utils._core.settings.unit import DIGEST, digest
@@ -21,13 +21,13 @@ from .datacenters import STANDS_BY
 from .settings import environment_variable
 from .settings_table import NEWEST
 from .tls import server_environment
-from .unit import unit_of
+from .unit import render_unit
 from .variables import READS_NEWER_DATA, MemberSpec, member_settings, peer_url, str_list
 
 # --- Defaults of ``etcd_version`` and ``etcd_address``, which must not change a running member ---
 
 
-def unset_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
+def default_member_address(observed: ObservedHost, named: t.Iterable[str] = ()) -> str:
     """Return the address to use if ``etcd_address`` is not set.
 
     The first of these that exists is used:
@@ -51,7 +51,7 @@ def _current_member_address(observed: ObservedHost) -> str:
     environment = (process.environment if process is not None else None) or files.environment or {}
     for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
         with contextlib.suppress(ValueError):  # an unmanaged file may have invalid URLs
-            address = str(ip_of(urllib.parse.urlsplit(url).hostname or ""))
+            address = str(parse_ip(urllib.parse.urlsplit(url).hostname or ""))
             if address in observed.system.addresses:
                 return address
     return ""
@@ -72,7 +72,7 @@ def joining_address(observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -
     return observed.system.default_address if by_default_route and all(by_default_route) else ""
 
 
-def kept_version(observed: ObservedHost) -> str:
+def current_member_version(observed: ObservedHost) -> str:
     """Return the etcd version of the host's member, or an empty string if it is unknown or no member is in use."""
     return str(observed.version or "") if observed.data.initialised and not observed.unused else ""
 
@@ -86,7 +86,7 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
 
     :param cluster: all observed hosts of the cluster, including this host.
     """
-    kept = kept_version(observed)
+    kept = current_member_version(observed)
     if observed.unused and is_loopback(desired.address):
         return str(observed.version or "")  # the server that the package has started is adopted
     if kept and desired.name not in desired.replace:
@@ -105,7 +105,7 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
 
 # --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---
 
-ACCEPTS_NEWER_DATA = Version(3, 4, 32)
+MIN_DOWNGRADE_TARGET = Version(3, 4, 32)
 DOWNGRADE_SOURCE_VERSION = (3, 5)
 
 
@@ -115,7 +115,11 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     The member keeps the setting for newer data after the downgrade, because removing it would need a restart.
     """
     version = Version.parse_or_none(spec.version)
-    if version is None or not ACCEPTS_NEWER_DATA <= version < DOWNGRADE_SOURCE_VERSION or not observed.data.initialised:
+    if (
+        version is None
+        or not MIN_DOWNGRADE_TARGET <= version < DOWNGRADE_SOURCE_VERSION
+        or not observed.data.initialised
+    ):
         return spec
     has_setting = server_environment(observed).get(environment_variable(READS_NEWER_DATA)) == "true"
     comes_from_newer = observed.version is not None and observed.version >= DOWNGRADE_SOURCE_VERSION
@@ -137,7 +141,7 @@ def desired_member(spec: MemberSpec) -> Desired:
     environment["ETCD_INITIAL_CLUSTER_STATE"] = "existing"
     if spec.architecture == "arm64" and spec.version.startswith("3.4."):
         environment["ETCD_UNSUPPORTED_ARCH"] = spec.architecture  # 3.4 exits without it
-    unit = unit_of(spec)
+    unit = render_unit(spec)
     environment[DIGEST] = digest(unit)
     if spec.stands_by:
         environment[STANDS_BY] = spec.datacenter

@@ -130,7 +130,7 @@ def _none_if_blank(field: str, value: t.Any) -> t.Any:
     return None if is_empty else value
 
 
-def parsed(field: str, value: t.Any) -> t.Any:
+def convert_field(field: str, value: t.Any) -> t.Any:
     """Convert a value to the type of a ``MemberSpec`` field, with lists instead of tuples.
 
     An invalid value is returned unchanged, so that ``read`` reports it later.
@@ -158,7 +158,7 @@ def _to_string(value: t.Any) -> str:
     return str(value)
 
 
-def _number(value: t.Any) -> int:
+def _to_integer(value: t.Any) -> int:
     """Convert a value to an integer, and raise ``ValueError`` for a boolean or anything but a whole number."""
     if isinstance(value, bool):
         raise ValueError
@@ -199,7 +199,7 @@ class _Reader(t.NamedTuple):
 
 _READERS: dict[object, _Reader] = {
     str: _Reader(_to_string, "a string"),
-    int: _Reader(_number, "a number"),
+    int: _Reader(_to_integer, "a number"),
     bool: _Reader(_to_boolean, "true or false"),
     tuple[str, ...]: _Reader(_to_string_tuple, "a list"),
     t.Mapping[str, t.Any]: _Reader(to_dict, "a dictionary"),

@@ -16,7 +16,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ...module_utils._core.address import ip_of
+from ...module_utils._core.address import parse_ip
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.settings.envfile import too_large, unprintable
 from ...module_utils._core.version import Version
@@ -36,7 +36,7 @@ from .settings import (
 )
 
 # Settings that other variables control, and what to use instead.
-OWNED: dict[str, str] = {
+RESERVED_SETTINGS: dict[str, str] = {
     "config-file": (
         "With it etcd ignores all other settings, including the re-bootstrap guard. List the settings here."
     ),
@@ -80,8 +80,8 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
     described = setting(name)
     if described is None:
         return _unknown_name(name, version)
-    if name in OWNED and not (name == "proxy" and (value == "off" or not described.known(version))):
-        return ValidationError(name, "cannot be set here.", OWNED[name])
+    if name in RESERVED_SETTINGS and not (name == "proxy" and (value == "off" or not described.known(version))):
+        return ValidationError(name, "cannot be set here.", RESERVED_SETTINGS[name])
     if name.startswith("discovery"):
         return ValidationError(name, "cannot be set here.", _DISCOVERY_REMEDY)
     if value is None or described.known(version):
@@ -266,7 +266,7 @@ def _check_url(url: str, *, listening: bool) -> _Problem:
         )
     if not host:
         return f"{url!r} has no host.", "Use the form http://10.0.0.1:2379."
-    if listening and host != "localhost" and ip_of(host) is None:
+    if listening and host != "localhost" and parse_ip(host) is None:
         return (
             f"{url!r} has a host name, but etcd can only listen on IP addresses and localhost.",
             "Use an IP address, such as 127.0.0.1 or 0.0.0.0.",

@@ -155,7 +155,7 @@ _SECONDS_PER_UNIT = {
 }
 
 
-def in_effect(name: str, text: str | None, version: Version) -> str:
+def effective_value(name: str, text: str | None, version: Version) -> str:
     """Return the value that etcd uses for a setting, normalized so that equivalent spellings compare equal.
 
     If ``text`` is empty or ``None``, etcd's default applies. For a setting that the version does not have, return an

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.address import certificate_name, ip_of, is_host, is_loopback
+from ...module_utils._core.address import certificate_name, is_host, is_loopback, parse_ip
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
 from .errors import invalid
@@ -20,7 +20,7 @@ TLS, OPTIONAL, NONE = "true", "optional", "false"
 # The URL schemes that members offer to clients in each mode.
 SCHEMES = {TLS: ("https",), OPTIONAL: ("http", "https"), NONE: ("http",)}
 # Settings that indicate that the user provides the certificates.
-OWN_SETTINGS = (
+USER_TLS_SETTINGS = (
     "cert-file",
     "key-file",
     "trusted-ca-file",
@@ -116,7 +116,7 @@ def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[
     that already runs has no peers and does not need it. Members that have the setting keep it, because removing it
     would need a restart. The result is always false if all member addresses are IPv4 addresses.
     """
-    ips = [ip_of(spec.address) for spec in specs]
+    ips = [parse_ip(spec.address) for spec in specs]
     if all(ip is not None and ip.version == 4 for ip in ips):
         return False
     has_temporary = any(observed[spec.host].system.temporary for spec in specs)
@@ -156,7 +156,7 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield invalid("etcd_tls_names", name=name)
-    own = [name for name in OWN_SETTINGS if spec.settings.get(name) is not None]
+    own = [name for name in USER_TLS_SETTINGS if spec.settings.get(name) is not None]
     if spec.tls in (TLS, OPTIONAL) and own:
         yield invalid("etcd_tls", settings=", ".join(own))
     files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}
@@ -189,7 +189,7 @@ def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t
         if not advertised or any("https:" not in urls for urls in advertised):
             return NONE
         return OPTIONAL if any("http:" in urls for urls in advertised) else TLS
-    own = any(spec.settings.get(name) is not None for spec in specs for name in OWN_SETTINGS)
+    own = any(spec.settings.get(name) is not None for spec in specs for name in USER_TLS_SETTINGS)
     local = all(is_loopback(spec.address) or is_loopback(spec.listen_address or spec.address) for spec in specs)
     return NONE if own or local else TLS
 

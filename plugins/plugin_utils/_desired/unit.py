@@ -13,7 +13,7 @@ import shlex
 import typing as t
 
 from ...module_utils._core.address import bracketed, is_loopback
-from ...module_utils._core.settings.container_mappings import volume_of
+from ...module_utils._core.settings.container_mappings import containing_volume
 from . import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
@@ -76,7 +76,7 @@ def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
     A Procfile has no unit and Docker has no ambient capabilities, so the host itself must allow locked memory or low
     ports. A data directory in a container volume is at risk because pruning volumes deletes it.
     """
-    if volume_of(spec.data_dir):
+    if containing_volume(spec.data_dir):
         yield (
             f"{spec.data_dir} is a volume of a container engine, which `docker volume prune` or `podman volume prune` "
             "deletes while the member serves: set etcd_data_dir to another directory, such as "
@@ -164,7 +164,7 @@ def unit_text(file: str, **values: object) -> str:
     return template(file).format(**values)
 
 
-def unit_of(spec: MemberSpec) -> str:
+def render_unit(spec: MemberSpec) -> str:
     """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec."""
     if spec.deployment == "procfile":
         return _PROCFILE.format(service=spec.service, config_dir=spec.config_dir, proxies=" ".join(_PROXIES))

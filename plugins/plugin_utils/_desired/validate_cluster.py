@@ -14,7 +14,7 @@ import itertools
 import posixpath
 import typing as t
 
-from ...module_utils._core.address import host_of, is_loopback, meet
+from ...module_utils._core.address import addresses_overlap, is_loopback, url_host
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.version import Version
 from . import setting_rules
@@ -28,10 +28,10 @@ from .variables import (
     Connections,
     MemberSpec,
     member_settings,
-    own_settings,
     parse_listeners,
     peer_listeners,
     peer_url,
+    role_settings,
     str_list,
 )
 
@@ -140,7 +140,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
         )
     for spec in specs:
         version = Version.parse(spec.version)
-        defaults = own_settings(dataclasses.replace(spec, connections=Connections()))
+        defaults = role_settings(dataclasses.replace(spec, connections=Connections()))
         texts = (*setting_rules.warnings(spec.settings, version, defaults), *host_warnings(spec))
         yield from (f"{spec.host}: {text}" for text in texts)
 
@@ -309,7 +309,7 @@ def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[V
         return
     pair = f"{first.host} and {second.host} are on the same machine"
     listens = itertools.product(first.listens, second.listens)
-    ports = sorted({port for (host, port), (other, same) in listens if port == same and meet(host, other)})
+    ports = sorted({port for (host, port), (other, same) in listens if port == same and addresses_overlap(host, other)})
     if ports:
         yield invalid("shared-ports", "etcd_client_port, etcd_peer_port", pair=pair, ports=", ".join(map(str, ports)))
     if first.service == second.service:
@@ -344,4 +344,4 @@ def _data_directories(spec: MemberSpec) -> list[str]:
 def _serves_without_tls(spec: MemberSpec) -> bool:
     """Return whether the server listens for clients with plain HTTP on an address other than loopback."""
     urls = str_list(member_settings(spec).get("listen-client-urls"))
-    return any(url.startswith("http://") and not is_loopback(host_of(url)) for url in urls)
+    return any(url.startswith("http://") and not is_loopback(url_host(url)) for url in urls)

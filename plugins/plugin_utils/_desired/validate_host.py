@@ -10,7 +10,15 @@ import posixpath
 import re
 import typing as t
 
-from ...module_utils._core.address import LABEL, check_token, check_url, host_of, ip_of, is_host_name, unreachable
+from ...module_utils._core.address import (
+    LABEL,
+    check_token,
+    check_url,
+    is_host_name,
+    parse_ip,
+    unreachable_reason,
+    url_host,
+)
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import ValidationError
@@ -21,7 +29,7 @@ from .errors import invalid
 from .settings_table import LINES, RELEASES
 from .tls import check_tls
 from .unit import hidden_directory
-from .variables import MemberSpec, own_settings, peer_url, str_list
+from .variables import MemberSpec, peer_url, role_settings, str_list
 
 PROTOCOLS = ("v3", "v2", "public")
 DEPLOYMENTS = ("systemd", "docker", "podman", "procfile")
@@ -54,7 +62,7 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """
     yield from _check_names_and_choices(spec)
     yield from _check_advertised(spec, alone=alone)
-    if spec.listen_address and ip_of(spec.listen_address) is None:
+    if spec.listen_address and parse_ip(spec.listen_address) is None:
         yield invalid("etcd_listen_address", listen_address=spec.listen_address)
     yield from _check_ports(spec)
     yield from _check_paths(spec)
@@ -75,12 +83,12 @@ def check_dns_variables(
         yield invalid("etcd_dns_domain/invalid", domain=domain)
     if service_name and not re.match(rf"{LABEL}\Z", service_name):
         yield invalid("etcd_dns_service_name", service_name=service_name)
-    if ip_of(address) is not None:
+    if parse_ip(address) is not None:
         yield invalid("etcd_address/by-dns", address=address)
     elif domain and not is_host_name(address):
         yield invalid("etcd_address/name", address=address)
     for listed_address in addresses:
-        if ip_of(listed_address) is None:
+        if parse_ip(listed_address) is None:
             yield invalid("etcd_dns_addresses", listed_address=listed_address)
 
 
@@ -195,23 +203,23 @@ def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[Validation
         ),
         (
             "etcd_settings: advertise-client-urls",
-            map(host_of, str_list(spec.settings.get("advertise-client-urls"))),
+            map(url_host, str_list(spec.settings.get("advertise-client-urls"))),
             "Remove it to use etcd_address and etcd_client_port, or list only URLs that clients can reach.",
         ),
         (
             "etcd_discovery_endpoints",
-            map(host_of, spec.discovery_endpoints) if spec.bootstrap == "discovery" else [],
+            map(url_host, spec.discovery_endpoints) if spec.bootstrap == "discovery" else [],
             "List URLs of the discovery service that every host can reach.",
         ),
         (
             "etcd_dns_addresses",
-            [dns_address for dns_address in spec.dns_addresses if by_dns and ip_of(dns_address) is not None],
+            [dns_address for dns_address in spec.dns_addresses if by_dns and parse_ip(dns_address) is not None],
             "List addresses of the host that others can reach.",
         ),
     )
     for variable, hosts, remedy in advertised:
         for host in hosts:
-            problem = unreachable(host, alone=alone)
+            problem = unreachable_reason(host, alone=alone)
             if problem:
                 yield ValidationError(variable, problem, remedy)
 
@@ -284,7 +292,7 @@ def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
         if not _MOUNTABLE.match(path):
             yield invalid("directory/container", variable, path=path)
     for nameserver in spec.container_nameservers:
-        if ip_of(nameserver) is None:
+        if parse_ip(nameserver) is None:
             yield invalid("etcd_container_nameservers", nameserver=nameserver)
     for mount in spec.container_mounts:
         if not all(map(_MOUNTABLE.match, mount.split(":")[:2])) or not re.match(r"[^:]+(:[^:]+){0,2}\Z", mount):
@@ -321,7 +329,7 @@ def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]
         release = Version.parse_or_none(through)
         if release is None or release.line not in LINES:
             yield invalid("etcd_upgrade_through", through=through, lines=", ".join(LINES), example=RELEASES[1])
-    for fault in setting_rules.validate(spec.settings, version, own_settings(spec)):
+    for fault in setting_rules.validate(spec.settings, version, role_settings(spec)):
         yield ValidationError(f"etcd_settings: {fault.subject}", fault.problem, fault.remedy)
     for name, variable in _REQUIRED_SETTINGS.items():
         if name in spec.settings and spec.settings[name] is None:

@@ -12,7 +12,7 @@ import dataclasses
 import typing as t
 import urllib.parse
 
-from ...module_utils._core.address import bracketed, ip_of, is_host, is_loopback
+from ...module_utils._core.address import bracketed, is_host, is_loopback, parse_ip
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
@@ -232,16 +232,16 @@ def listen_address(spec: MemberSpec) -> str:
     That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else the wildcard address.
     """
     named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
-    return spec.listen_address or (spec.address if ip_of(spec.address) else named)
+    return spec.listen_address or (spec.address if parse_ip(spec.address) else named)
 
 
-def own_settings(spec: MemberSpec) -> dict[str, object]:
+def role_settings(spec: MemberSpec) -> dict[str, object]:
     """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied."""
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
         listen = "::" if ":" in listen else "0.0.0.0"  # inside the container; the unit publishes the ports
     listens, schemes = [listen], spec.connections.clients
-    ip = ip_of(listen)
+    ip = parse_ip(listen)
     if ip is not None and not ip.is_unspecified and not ip.is_loopback:
         listens.append(_LOOPBACK[ip.version])
     return {
@@ -263,7 +263,7 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
     A standby member serves clients on loopback only, because learners reject most requests and remote clients would
     have to retry them. It also has no space quota, because its NOSPACE alarm would stop all writes in the cluster.
     """
-    merged = settings.merge(own_settings(spec), spec.settings)
+    merged = settings.merge(role_settings(spec), spec.settings)
     if not spec.stands_by:
         return merged
     own = _LOOPBACK[6 if ":" in listen_address(spec) else 4]
@@ -334,7 +334,7 @@ def served_addresses(addresses: t.Sequence[str], reached_at: str) -> tuple[str, 
     """
     if addresses:
         return tuple(addresses)
-    ip = ip_of(reached_at)
+    ip = parse_ip(reached_at)
     return () if ip is None or ip.is_loopback or ip.is_link_local else (reached_at,)
 
 
@@ -376,7 +376,7 @@ def peer_listeners(spec: MemberSpec) -> list[DesiredListener]:
 
 
 def _url(address: str, port: int, scheme: str = "http") -> str:
-    ip = ip_of(address)
+    ip = parse_ip(address)
     return f"{scheme}://{address if ip is None else bracketed(str(ip))}:{port}"
 
 
@@ -394,7 +394,7 @@ def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
     return tuple(filter(None, dict.fromkeys([present, *remembered])))
 
 
-def identity_of(specs: Specs, observed: ObservedHosts) -> Identity:
+def cluster_identity(specs: Specs, observed: ObservedHosts) -> Identity:
     """Build the ``Identity`` of a cluster: its IDs, peer addresses and member names.
 
     The addresses and names come from the specs, and from the data and member lists of hosts with the current cluster

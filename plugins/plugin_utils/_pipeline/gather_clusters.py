@@ -17,10 +17,10 @@ from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.version import Version
 from .._ansible.hosts import PlayHost
-from .._ansible.inventory_dir import shared
-from .._desired.datacenters import with_roles
+from .._ansible.inventory_dir import common_default_directory
+from .._desired.datacenters import with_standby_roles
 from .._desired.errors import fatal, invalid
-from .._desired.former_settings import settings_in
+from .._desired.former_settings import translate_settings
 from .._desired.member import joining_address, unset_version, with_newer_data
 from .._desired.parse import read
 from .._desired.validate_cluster import check_clusters
@@ -34,7 +34,7 @@ from .split_by_host import Cluster
 Evaluate = t.Callable[[str, str, str], t.Mapping[str, t.Any]]
 
 
-def gather(
+def gather_cluster(
     name: str,
     hosts: t.Sequence[PlayHost],
     errors: t.Sequence[ValidationError],
@@ -60,7 +60,7 @@ def gather(
     present = [host for host in members if host.known.host in observed]
     steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE)
     changes = operation in (RESTORE, SWITCHOVER)
-    first, *later = (with_roles(with_shared_directories(specs), observed, changes=changes) for specs in steps)
+    first, *later = (with_standby_roles(with_shared_directories(specs), observed, changes=changes) for specs in steps)
     return Cluster(
         name,
         first,
@@ -106,7 +106,7 @@ def build_specs(
             specs.append((host, spec))
     steps = [
         [
-            dataclasses.replace(former, settings=settings_in(Version.parse(former.version), former.settings))
+            dataclasses.replace(former, settings=translate_settings(Version.parse(former.version), former.settings))
             for host, spec in specs
             for former in [spec_of(host, version_at_step(version, spec.version, host.version))]
             if former is not None
@@ -147,7 +147,10 @@ def with_shared_directories(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, 
 
     The default directories differ if the cluster's hosts are in several inventories.
     """
-    places = {name: shared([getattr(spec, name) for spec in specs]) for name in ("tls_dir", "backup_fetch_dir")}
+    places = {
+        name: common_default_directory([getattr(spec, name) for spec in specs])
+        for name in ("tls_dir", "backup_fetch_dir")
+    }
     changes: dict[str, t.Any] = {name: path for name, path in places.items() if path}
     return tuple(dataclasses.replace(spec, **changes) for spec in specs)
 
@@ -157,7 +160,7 @@ def read_spec(host: PlayHost) -> MemberSpec | None:
     return host.parsed_spec[0]
 
 
-def errors_between(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
+def find_cluster_conflicts(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
     """Return the conflicts between clusters, such as a shared port, by the name of each affected cluster."""
     errors: dict[str, list[ValidationError]] = {}
     for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), find_divided_clusters(hosts)):

@@ -15,7 +15,7 @@ import posixpath
 import typing as t
 
 from ...module_utils._core.address import bracketed
-from ...module_utils._core.duration import moment_text
+from ...module_utils._core.duration import time_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import size_text
 from .._desired.errors import fatal
@@ -201,7 +201,7 @@ def _make_reconnect_call(plan: HostPlan, step: Step) -> Call:
     return Call("reconnect", {**options, **server, "endpoints": list(plan.peers), **step.options})
 
 
-def outcome(cluster: str, step: Step, result: Result) -> str:
+def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     """Return the lines to show the user after a step, such as the path and revision of a snapshot.
 
     Only backups, restores and usage reports have such lines. For other steps, the result is an empty string.
@@ -215,7 +215,7 @@ def outcome(cluster: str, step: Step, result: Result) -> str:
     lines = []
     if step.action in ("provide", RESTORE_KEYS) and snapshot:
         proof = snapshot["problem"] or "the same content as the members at that time"
-        lines.append(f"revision {snapshot['revision']:,} of {moment_text(snapshot['time'])}, {proof}")
+        lines.append(f"revision {snapshot['revision']:,} of {time_text(snapshot['time'])}, {proof}")
     if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
     if step.action == "prepare" and "revision" in result:
@@ -223,7 +223,7 @@ def outcome(cluster: str, step: Step, result: Result) -> str:
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
 
 
-def setback(plan: HostPlan, step: Step, result: Result) -> str:
+def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
     """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
 
     The result is an empty string if the step succeeded or is not part of such an upgrade.

@@ -23,7 +23,7 @@ from .._ansible.hosts import PlayHost, member_name, unread_variables
 from .._ansible.output import command
 from .._controller_state.ownership import claim_copies
 from .._controller_state.tls.directory import Directory
-from .._controller_state.tls.secure import connected
+from .._controller_state.tls.secure import with_connections
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
 from .._desired.tls import next_change
@@ -44,26 +44,26 @@ from .._planner.plan import (
 )
 from .._planner.planner import members_text, plan, plan_text
 from .client_notes import list_client_notes
-from .gather_clusters import Evaluate, gather, is_complete, raise_if_invalid, read_spec
+from .gather_clusters import Evaluate, gather_cluster, is_complete, raise_if_invalid, read_spec
 from .prepare_tls import (
     OpenDirectory,
-    keep_operator_files,
     plan_options,
     prepare_tls,
-    with_own_authorities,
-    with_own_copies,
+    update_operator_files,
+    with_own_backup_directory,
+    with_own_ca_directory,
 )
 from .restore_source import SURVIVORS, find_source, is_snapshot_path
 from .split_by_host import (
     Cluster,
     collect_members,
+    encode_host_plan,
     host_plan,
     is_at_once,
     is_idle,
     is_install_only,
-    result_of,
-    without_completion,
     without_turns,
+    without_users_and_schedule,
 )
 
 
@@ -119,14 +119,16 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     operation = CONVERGE if rounds else run.operation  # a restore continues as a convergence
     fails_over = operation == FAILOVER
     operation = RESTORE if fails_over else operation
-    cluster = gather(name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds)
+    cluster = gather_cluster(
+        name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds
+    )
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)
     if cluster.operation == DESTROY:
-        refuse_unknown(cluster, run.hosts)
+        refuse_unknown_clusters(cluster, run.hosts)
     inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
-    cluster = with_own_copies(cluster, inventories - {""})
+    cluster = with_own_backup_directory(cluster, inventories - {""})
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
         return _plan_operation(cluster, run)
     if fails_over:
@@ -138,7 +140,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         setting = named if named.startswith(SURVIVORS) else SURVIVORS
         cluster = cluster._replace(source=find_source(setting, cluster.name, observed, "", cluster.owner))
     elif cluster.operation == RESTORE:
-        refuse_others(cluster, run)
+        refuse_restore_of_several(cluster, run)
         refuse_empty_keys(cluster)
         spec = cluster.specs[0]
         places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
@@ -155,7 +157,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
 def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation."""
     raise_if_invalid(cluster, cluster.errors)
-    specs = connected(cluster.specs, next_change(cluster.specs, cluster.observed), {})
+    specs = with_connections(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
     running = [as_observed(desired, cluster.observed[host]) for host, desired in members.desired.items()]
     cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
@@ -171,10 +173,10 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
     """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates."""
     now = dt.datetime.now(dt.timezone.utc)
-    cluster, authorities_note = with_own_authorities(cluster, open_directory, check_mode=run.check_mode)
+    cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     if cluster.specs[0].datacenter:
         cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))
-    others = elsewhere(cluster, run)
+    others = list_other_member_names(cluster, run)
     secured, desired, cluster_plan, directory = prepare_tls(
         cluster, open_directory, now, others, check_mode=run.check_mode
     )
@@ -183,7 +185,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     notes = [
         *note_unread_variable_files(cluster, run),
-        *warnings(specs, voters_after(cluster) - len(cluster_plan.proxies)),
+        *warnings(specs, count_voters_after_run(cluster) - len(cluster_plan.proxies)),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
@@ -195,7 +197,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if install_only:
         notes.append("with --tags install the run only installs releases and changes no server")
     if "https" in specs[0].connections.clients and not run.check_mode:
-        notes += keep_operator_files(directory, cluster, desired, now)
+        notes += update_operator_files(directory, cluster, desired, now)
     at_once = is_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
     hosts = [host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
@@ -227,9 +229,9 @@ def _make_cluster_plan(
     :param done: the summary to print after the last turn. If no host has anything to do, it is appended to ``text``.
     """
     if run.operation != CONVERGE:
-        hosts, done = list(map(without_completion, hosts)), ""
+        hosts, done = list(map(without_users_and_schedule, hosts)), ""
     parts = {
-        plan.desired.host: {**result_of(plan), "nonce": cluster.observed[plan.desired.host].nonce}
+        plan.desired.host: {**encode_host_plan(plan), "nonce": cluster.observed[plan.desired.host].nonce}
         for plan in hosts
         if not is_idle(plan)
     }
@@ -279,7 +281,7 @@ def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
     )
 
 
-def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
+def refuse_unknown_clusters(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     """Raise ``InvalidInput`` if etcd_destroy names a cluster that is not in this run, perhaps through a typo."""
     cluster_names = {host.known.cluster for host in hosts}
     unknown = sorted(set(cluster.specs[0].destroy) - cluster_names)
@@ -290,7 +292,7 @@ def refuse_unknown(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
         )
 
 
-def refuse_others(cluster: Cluster, run: Run) -> None:
+def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
     """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters."""
     everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
     selected = [host.known for host in run.hosts if host.known.host in everyone]
@@ -331,7 +333,7 @@ def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
                 raise_if_invalid(cluster, [ValidationError(variable, problem, remedy)])
 
 
-def voters_after(cluster: Cluster) -> int:
+def count_voters_after_run(cluster: Cluster) -> int:
     """Return how many hosts are voters or proxies after this run, including absent hosts.
 
     Standbys and members that are removed do not count. An absent host is a standby if it is not in the primary data
@@ -349,7 +351,7 @@ def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Itera
         yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))
 
 
-def elsewhere(cluster: Cluster, run: Run) -> tuple[str, ...]:
+def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:
     """Return the names of other clusters' members.
 
     Hosts outside this play are only included if members are replaced.

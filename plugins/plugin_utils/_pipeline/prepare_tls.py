@@ -16,20 +16,20 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import peer_addresses
 from ...module_utils._core.model import Desired, fill
-from .._controller_state.ownership import claim, own_copies, own_directory, with_former_ids
+from .._controller_state.ownership import claim, own_directory, snapshot_copy_directory, with_recorded_ids
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory
 from .._controller_state.tls.evidence import is_certified
-from .._controller_state.tls.operator import command_of, urls_from_here, write_operator_files
-from .._controller_state.tls.own import check_own
-from .._controller_state.tls.secure import Secured, connected, secure
-from .._controller_state.tls.shared import own_authorities
+from .._controller_state.tls.operator import controller_client_urls, with_etcdctl_environment, write_operator_files
+from .._controller_state.tls.own import check_user_certificates
+from .._controller_state.tls.secure import Secured, secure, with_connections
+from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_timers
 from .._desired.member import desired_member
 from .._desired.tls import NONE, TlsChange, inventory_address, next_change
 from .._desired.validate_cluster import check_steps
-from .._desired.variables import MemberSpec, identity_of
+from .._desired.variables import MemberSpec, cluster_identity
 from .._planner.fencing import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
@@ -71,12 +71,12 @@ def prepare_tls(
     """
     complete = is_complete(cluster)
     change = next_change(cluster.specs, cluster.observed, complete=complete)
-    cluster = cluster._replace(specs=connected(cluster.specs, change, {}))
+    cluster = cluster._replace(specs=with_connections(cluster.specs, change, {}))
     schedules = cluster.operation == CONVERGE and not cluster.round
     timers = check_timers(cluster.specs, cluster.observed) if schedules else ()
-    steps = [connected(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
+    steps = [with_connections(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
     raise_if_invalid(cluster, [*cluster.errors, *check_steps(steps), *timers])
-    errors, notes = check_own(cluster.specs, cluster.observed, now)
+    errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)
     raise_if_invalid(cluster, errors)
     refuse_cut_off(cluster, change)
     spec = cluster.specs[0]
@@ -170,7 +170,7 @@ def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
     refusals.raise_if_any()
 
 
-def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
+def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
     The directory is only determined for a backup or a restore.
@@ -178,7 +178,7 @@ def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster
     :param inventories: the names of the inventory files that contain the cluster's hosts.
     """
     spec = cluster.specs[0]
-    identity = dataclasses.asdict(identity_of(cluster.specs, cluster.observed))
+    identity = dataclasses.asdict(cluster_identity(cluster.specs, cluster.observed))
     configured = peer_addresses(
         f"http://{bracketed(inventory_address(member))}:{member.peer_port}"
         for member in cluster.specs
@@ -190,13 +190,13 @@ def with_own_copies(cluster: Cluster, inventories: t.Collection[str]) -> Cluster
     if cluster.operation not in (BACKUP, RESTORE):
         return cluster._replace(owner=owner)
     authorities = own_directory(spec.tls_dir, owner, asks=False)[0]
-    owner = with_former_ids(owner, authorities)
-    copies = own_copies(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
+    owner = with_recorded_ids(owner, authorities)
+    copies = snapshot_copy_directory(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
     specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
-    return cluster._replace(specs=specs, owner=with_former_ids(owner, copies))
+    return cluster._replace(specs=specs, owner=with_recorded_ids(owner, copies))
 
 
-def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
+def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
     """Return the cluster with ``tls_dir`` set to its own CA directory, and a note for the user or an empty string.
 
     :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
@@ -206,7 +206,7 @@ def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, che
         return cluster, ""
     accepted = trusted_by_members(cluster.specs, cluster.observed).get(CLIENTS, ())
     restored = cluster.source.identity if restores else None
-    own = own_authorities(
+    own = find_ca_directory(
         spec.tls_dir,
         cluster.owner,
         accepted,
@@ -222,7 +222,7 @@ def with_own_authorities(cluster: Cluster, open_directory: OpenDirectory, *, che
     return cluster._replace(specs=specs), "" if cluster.round else own.note
 
 
-def keep_operator_files(
+def update_operator_files(
     directory: Directory, cluster: Cluster, desired: t.Sequence[Desired], now: dt.datetime
 ) -> t.Iterator[str]:
     """Update the operator's client files in the CA directory, and encrypt its keys if there is a vault password.
@@ -237,9 +237,9 @@ def keep_operator_files(
             f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "
             "they have been in a repository, replace them: -e etcd_tls_new_authority=true"
         )
-    if not write_operator_files(directory, urls_from_here(cluster.specs, desired), now):
+    if not write_operator_files(directory, controller_client_urls(cluster.specs, desired), now):
         return
-    yield f"to use the cluster from here: {command_of(directory, 'etcdctl member list')}"
+    yield f"to use the cluster from here: {with_etcdctl_environment(directory, 'etcdctl member list')}"
     if not directory.encrypts:
         yield (
             f"{directory.path} has the keys of the cluster's certificate authorities: keep it secret, and keep a "

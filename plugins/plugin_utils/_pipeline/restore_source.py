@@ -19,22 +19,22 @@ from ...module_utils._backup.snapshot.files import Snapshot, snapshots
 from ...module_utils._backup.snapshot.order import Age, RaftState, is_in_future, sort_newest_first
 from ...module_utils._backup.wal_archive.candidates import (
     Candidate,
+    belongs_to,
     candidates,
     clusters_text,
-    is_of,
+    find_replaced_clusters,
     owner_among,
-    replaced,
 )
 from ...module_utils._backup.wal_archive.pieces import restorable_text
-from ...module_utils._backup.wal_archive.stored import Kept, kept_clusters
-from ...module_utils._core.duration import duration_text, moment_of, moment_text, seconds_of
+from ...module_utils._backup.wal_archive.stored import ClusterBackups, list_cluster_backups
+from ...module_utils._core.duration import duration_text, parse_duration, parse_time_or_none, time_text
 from ...module_utils._core.errors import InvalidInput
-from ...module_utils._core.identity import Identity, known_ids, own_among, peer_addresses
+from ...module_utils._core.identity import Identity, known_ids, matching_identities, peer_addresses
 from ...module_utils._core.model import ObservedBackup, ObservedData
-from ...module_utils._data_directory.datadir import is_prepared
+from ...module_utils._data_directory.datadir import is_staging_path
 from .._ansible.compat import ansible_setting
-from .._ansible.inventory_dir import existing
-from .._ansible.leftovers import mark_of
+from .._ansible.inventory_dir import existing_path
+from .._ansible.leftovers import process_mark
 from .._desired.errors import fatal
 from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
@@ -58,14 +58,14 @@ def is_snapshot_path(setting: str) -> bool:
     return word not in ("", LATEST, SURVIVORS, RESTIC) and _parse_point_in_time(setting) is None
 
 
-def moment_to_restore(setting: str) -> float | None:
+def point_in_time_to_restore(setting: str) -> float | None:
     """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch, or ``None``.
 
     Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future.
     """
     setting = _split_cluster_id(setting)[0]
     with contextlib.suppress(ValueError):  # the plan reports an invalid time
-        return _FAR_FUTURE_SECONDS if setting == LATEST else moment_of(setting)
+        return _FAR_FUTURE_SECONDS if setting == LATEST else parse_time_or_none(setting)
     return None
 
 
@@ -81,7 +81,7 @@ def _parse_point_in_time(setting: str) -> float | None:
     :raises InvalidInput: the time does not exist or is ambiguous.
     """
     try:
-        return moment_of(setting)
+        return parse_time_or_none(setting)
     except ValueError as error:
         raise InvalidInput(f"etcd_restore: {error}.") from error
 
@@ -99,7 +99,9 @@ def find_source(
     now = max(candidate.clock for candidate in observed.values())
     # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
     temporary: str = ansible_setting("DEFAULT_LOCAL_TMP")
-    passing = os.path.join(temporary, f"restore-{cluster.replace(os.sep, '_')}{mark_of(os.getppid())}", "restore.db")
+    passing = os.path.join(
+        temporary, f"restore-{cluster.replace(os.sep, '_')}{process_mark(os.getppid())}", "restore.db"
+    )
     setting, named = _split_cluster_id(setting)
     if setting == SURVIVORS:
         return _find_survivor_source(observed, passing, identity, named, now)
@@ -112,14 +114,14 @@ def find_source(
     moment = None if setting == LATEST else _parse_point_in_time(setting)
     if setting == LATEST or moment is not None:
         if setting == LATEST:
-            _verify_readable(existing(directory))
-        copied = kept_clusters(existing(directory), cluster)
-        kept = [*backups_on(observed), *_list_newest_copies(copied)]
+            _verify_readable(existing_path(directory))
+        copied = list_cluster_backups(existing_path(directory), cluster)
+        kept = [*list_host_backups(observed), *_list_newest_copies(copied)]
         owner, own = own_backups(wanted, kept)
         found = candidates([*_list_host_candidates(cluster, observed), *_list_copy_candidates(cluster, copied)])
-        others = [each for each in found if not is_of(each.identity, owner)]
+        others = [each for each in found if not belongs_to(each.identity, owner)]
         asked_for = next((each for each in found if each not in others), None) if own else None
-        if found and (asked_for is None or (identity.ids and not named and replaced(asked_for, others))):
+        if found and (asked_for is None or (identity.ids and not named and find_replaced_clusters(asked_for, others))):
             return Source(text=clusters_text(found, now))
         given = (own, observed, passing, now)
         source = (
@@ -132,7 +134,7 @@ def find_source(
         raise fatal("etcd_restore/empty")
     if _DAY.match(setting):
         raise fatal("etcd_restore/day", day=setting)
-    path = existing(os.path.abspath(os.path.expanduser(setting)))
+    path = existing_path(os.path.abspath(os.path.expanduser(setting)))
     try:
         file = os.stat(path)
     except OSError as error:
@@ -141,7 +143,7 @@ def find_source(
         if candidate.path == path:
             text = _describe_snapshot(path, now - candidate.time, candidate.revision)
             source = Source("controller", text, path, **_snapshot_fields(candidate))
-            return _with_owner(source, candidate.cluster, identity, Kept((), (candidate,)).identity)
+            return _with_owner(source, candidate.cluster, identity, ClusterBackups((), (candidate,)).identity)
     text = _describe_snapshot(path, now - file.st_mtime, 0)
     return Source("controller", text, path, time=file.st_mtime, size=file.st_size, former_ids=identity.ids)
 
@@ -159,7 +161,7 @@ def _verify_readable(directory: str) -> None:
         raise fatal("etcd_restore/copies", path=directory, error=error.strerror) from error
 
 
-def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
+def list_host_backups(observed: ObservedHosts) -> t.Iterator[HostBackup]:
     """Yield a (host, backup) pair for the backups on each host, including backups of other clusters with this name."""
     for host, candidate in observed.items():
         for backup in (*([candidate.backup] if candidate.backup is not None else []), *candidate.other_backups):
@@ -167,7 +169,7 @@ def backups_on(observed: ObservedHosts) -> t.Iterator[HostBackup]:
                 yield host, backup
 
 
-def _list_newest_copies(copied: t.Iterable[Kept]) -> t.Iterator[HostBackup]:
+def _list_newest_copies(copied: t.Iterable[ClusterBackups]) -> t.Iterator[HostBackup]:
     """Yield the newest snapshot copy on the controller for each cluster with this name, paired with an empty host."""
     for kept in copied:
         for newest in kept.snapshots[:1]:
@@ -187,17 +189,17 @@ def own_backups(cluster: Identity, kept: t.Sequence[HostBackup]) -> tuple[Identi
     owner = owner_among(cluster, [backup.identity for _host, backup in kept])
     if owner is None:
         return cluster, []
-    return owner, [pair for pair in kept if is_of(pair[1].identity, owner)]
+    return owner, [pair for pair in kept if belongs_to(pair[1].identity, owner)]
 
 
 def _list_host_candidates(cluster: str, observed: ObservedHosts) -> t.Iterator[Candidate]:
     """Yield a candidate for each backup on the hosts, with the time range that the backup covers."""
-    for _host, backup in backups_on(observed):
+    for _host, backup in list_host_backups(observed):
         times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
         yield Candidate(cluster, backup.identity, min(times, default=0.0), max(times, default=0.0), backup.revision)
 
 
-def _list_copy_candidates(cluster: str, copied: t.Iterable[Kept]) -> t.Iterator[Candidate]:
+def _list_copy_candidates(cluster: str, copied: t.Iterable[ClusterBackups]) -> t.Iterator[Candidate]:
     """Yield a candidate for each cluster that has snapshot copies on the controller, with their time range."""
     for kept in copied:
         if kept.snapshots:
@@ -239,7 +241,7 @@ def _make_restic_source(when: str | None, passing: str, now: float) -> Source:
     moment = _parse_point_in_time(when)
     if moment is None:
         raise fatal("etcd_restore/time", when=when)
-    return Source("restic", f"{moment_text(moment)}, from the restic repository", passing, time=moment, moment=moment)
+    return Source("restic", f"{time_text(moment)}, from the restic repository", passing, time=moment, moment=moment)
 
 
 def _find_latest_source(
@@ -261,10 +263,10 @@ def _find_latest_source(
     _state, until, host, backup = max(archived, key=_candidate_sort_key, default=((), 0.0, "", ObservedBackup()))
     data = observed[host].data if host else None
     # A host without data has stopped archiving its WAL.
-    reads = data is not None and data.initialised and not is_prepared(data.path)
+    reads = data is not None and data.initialised and not is_staging_path(data.path)
     unwritten = _MAX_CLOCK_SKEW_SECONDS
     with contextlib.suppress(ValueError):  # archiving is off, or the plan reports the invalid value
-        unwritten += seconds_of(log_every)
+        unwritten += parse_duration(log_every)
     is_live = reads and now - until < unwritten
     if newest is None or (
         archived and _is_archive_newer(backup, newest[1], now if is_live else until, is_live=is_live)
@@ -338,7 +340,7 @@ def _find_point_in_time_source(
         kept = restorable_text(span for _host, backup in backups for span in backup.moments)
         older = [other for other in others if other.first <= moment]
         kept += f" {_others_text(older, now, 'TIME@ID')}." if older else ""
-        raise fatal("etcd_restore/moment", moment=moment_text(moment), kept=kept)
+        raise fatal("etcd_restore/moment", moment=time_text(moment), kept=kept)
     *_state, host, backup = max(hosts, key=_candidate_sort_key)
     return _make_archive_source(moment, host, backup, passing, now)
 
@@ -358,7 +360,7 @@ def _find_hosts_that_missed_restore(observed: ObservedHosts, moment: float) -> s
 
 def _without_staged_data(data_by_host: dict[str, ObservedData]) -> dict[str, ObservedData]:
     """Return the data by host without the staged data of an interrupted restore, unless there is no other data."""
-    return {host: data for host, data in data_by_host.items() if not is_prepared(data.path)} or data_by_host
+    return {host: data for host, data in data_by_host.items() if not is_staging_path(data.path)} or data_by_host
 
 
 def _without_data_before_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
@@ -382,7 +384,7 @@ def _make_archive_source(moment: float, host: str, backup: ObservedBackup, passi
     """Return the source that restores a point in time from the WAL archive on a host."""
     lowest, highest = backup.revisions
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
-    parts = (moment_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
+    parts = (time_text(moment), f"{duration_text(max(now - moment, 0))} ago", revision if lowest else "")
     text = ", ".join([*filter(None, parts), f"from the WAL archive on {host}"])
     directory = os.path.dirname(backup.path)
     return Source(
@@ -414,7 +416,7 @@ def _find_survivor_source(observed: ObservedHosts, passing: str, cluster: Identi
     if not data_by_host:
         return Source()
     data_by_host = _without_staged_data(data_by_host)
-    owners = own_among(Identity(), map(_identify_data, data_by_host.values()))
+    owners = matching_identities(Identity(), map(_identify_data, data_by_host.values()))
     if len(owners) > 1 and not named:
         listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
         raise fatal("etcd_restore/clusters", listed=listed)

@@ -12,13 +12,13 @@ import typing as t
 import urllib.parse
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.address import host_of, unreachable
+from ...module_utils._core.address import unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
-from ...module_utils._core.settings.unit import on_host
+from ...module_utils._core.settings.unit import path_on_host
 from ...module_utils._core.version import Version
-from .._ansible.inventory_dir import existing
+from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
-from .._controller_state.tls.cluster import Needed
+from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, host_files
 from .._desired.backup import timer_options
 from .._desired.datacenters import STANDS_BY
@@ -61,7 +61,7 @@ _TASKS = {
     "show_members": ("done",),
     "plan_again": ("again",),
 }
-_NO_TLS_CHANGES = Secured((), Needed({}, {}))
+_NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
 _RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 # Options of the module ``server`` that are named like fields of ``MemberSpec``. No other module has the first group.
 _SERVER_ONLY_OPTIONS = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
@@ -133,7 +133,7 @@ def host_plan(
     scheduled = dataclasses.replace(spec, backup_every="") if spec.stands_by else spec
     everyone = [spec.host for spec in cluster.specs if spec.host not in cluster_plan.proxies]
     steps = [
-        step_of(desired.host, cluster_plan, number, everyone, at_once=at_once)
+        encode_host_step(desired.host, cluster_plan, number, everyone, at_once=at_once)
         for number in range(len(cluster_plan.turns))
     ]
     login = {**credentials(desired), **connect_options(vars(spec))}
@@ -267,7 +267,7 @@ def _operation_fields(
         }
         return {
             "operation": {name: value for name, value in options.items() if value},
-            "local": existing(spec.backup_fetch_dir),
+            "local": existing_path(spec.backup_fetch_dir),
         }
     if kind == DEFRAGMENT:
         own = [observed.local.endpoint] if observed.local is not None else []
@@ -355,7 +355,9 @@ def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
     return sorted(url for url in others if url.startswith(f"{scheme}:")) or sorted(others)
 
 
-def certificate_options(spec: MemberSpec, desired: Desired, cluster: Cluster, needs: Needed) -> dict[str, t.Any]:
+def certificate_options(
+    spec: MemberSpec, desired: Desired, cluster: Cluster, needs: NeededCertificates
+) -> dict[str, t.Any]:
     """Return the ``HostPlan`` fields for a host's certificates: module options, certificates to issue, and names."""
     observed = cluster.observed[desired.host]
     return {
@@ -389,7 +391,7 @@ def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
 def without_turns(plan: HostPlan) -> HostPlan:
     """Return a host's plan for ``--tags install``: without turns, proxy, port checks or user management."""
     return dataclasses.replace(
-        without_completion(plan),
+        without_users_and_schedule(plan),
         length=0,
         steps=(),
         again=(),
@@ -400,7 +402,7 @@ def without_turns(plan: HostPlan) -> HostPlan:
     )
 
 
-def without_completion(plan: HostPlan) -> HostPlan:
+def without_users_and_schedule(plan: HostPlan) -> HostPlan:
     """Return a host's plan without user management and, in the first round, without changes to the backup timer.
 
     Later rounds keep the timer, because a cluster that was restored to new machines has no timer yet.
@@ -414,7 +416,7 @@ def is_idle(plan: HostPlan) -> bool:
     return not (plan.length or has_tasks)
 
 
-def tasks_of(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
+def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
     """Yield the role's task files that carry out these host plans, in order, as ``{"tasks": FILE}``.
 
     The entry for a turn also has the turn's number in ``turn``. Ansible runs the includes of a loop in the order of the
@@ -441,7 +443,7 @@ def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: i
     return "turn_together" if waits else "turn"
 
 
-def result_of(plan: HostPlan) -> dict[str, t.Any]:
+def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
     """Return a host's plan as plain data, without the fields for an operation or certificates if they are unused.
 
     The additional key ``restic`` says whether the host needs restic.
@@ -471,7 +473,7 @@ def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinis
     return tuple(sorted({step.host for turn in cluster_plan.turns for step in turn.steps})) if again else ()
 
 
-def step_of(
+def encode_host_step(
     host: str, cluster_plan: Plan, number: int, everyone: t.Collection[str] = (), *, at_once: bool
 ) -> dict[str, t.Any]:
     """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
@@ -524,7 +526,7 @@ def credentials(desired: Desired) -> dict[str, str]:
         return {}
     kind = "ETCD_CLIENT_" if settings.get("ETCD_CLIENT_CERT_FILE") else "ETCD_"
     files = (authority, settings.get(f"{kind}CERT_FILE", ""), settings.get(f"{kind}KEY_FILE", ""))
-    paths = [on_host(desired.unit, path) for path in files]
+    paths = [path_on_host(desired.unit, path) for path in files]
     return dict(zip(("ca_path", "client_cert", "client_key"), paths))
 
 
@@ -565,5 +567,5 @@ def peers(
         if not member.is_learner and member.name not in leaving and member.id not in leaving
         for url in member.client_urls
     ]
-    usable = [url for url in listed if not unreachable(host_of(url), alone=alone)]
+    usable = [url for url in listed if not unreachable_reason(url_host(url), alone=alone)]
     return [url for url in dict.fromkeys([*desired_urls, *usable]) if url not in desired.client_urls]

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.address import host_of, ip_of
+from ...module_utils._core.address import parse_ip, url_host
 from ...module_utils._core.model import Desired, ObservedHost, ObservedSystem
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from .._desired.variables import accepts_any_source, any_source_setting
@@ -32,7 +32,7 @@ def address_warnings(
         yield from _warn_of_temporary_addresses(desired, system, refused=bool(strict - {desired.host}))
         listens_on = {host for host, _port in listen_addresses(desired.unit, desired.environment)}
         served = system.addresses if listens_on & {"0.0.0.0", "::"} else listens_on
-        if desired.host in new and any(ip.is_global for ip in map(ip_of, served) if ip is not None):
+        if desired.host in new and any(ip.is_global for ip in map(parse_ip, served) if ip is not None):
             exposed.append(desired.host)
     if exposed:
         yield (
@@ -46,7 +46,7 @@ def _warn_of_temporary_addresses(desired: Desired, system: ObservedSystem, *, re
 
     :param refused: whether peers only accept connections from the addresses in the member's certificate.
     """
-    address = host_of(desired.peer_urls[0])
+    address = url_host(desired.peer_urls[0])
     if address in system.temporary:
         lasting = [other for other in system.addresses if ":" in other and other not in system.temporary]
         yield (

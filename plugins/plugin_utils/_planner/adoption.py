@@ -8,16 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.address import host_of, is_loopback, unreachable
-from ...module_utils._core.model import Change, Desired, Keeper, Member, ObservedHost
-from ...module_utils._core.settings.container_mappings import volume_of
+from ...module_utils._core.address import is_loopback, unreachable_reason, url_host
+from ...module_utils._core.model import Change, Desired, Member, ObservedHost, Supervisor
+from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.environment import BOOTSTRAP
-from ...module_utils._core.settings.flags import variable_of
+from ...module_utils._core.settings.flags import variable_for_flag
 from ...module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
-from ...module_utils._core.settings.surroundings import NETWORK, directives, without
+from ...module_utils._core.settings.surroundings import NETWORK, directives, lost_directives
 from ...module_utils._core.version import Version
-from .._desired.settings import NAMES, in_effect
-from .._desired.tls import OWN_SETTINGS
+from .._desired.settings import NAMES, effective_value
+from .._desired.tls import USER_TLS_SETTINGS
 from .._desired.unit import hidden_directory
 from .._desired.variables import CONTAINERS
 
@@ -50,7 +50,7 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
         if name is None or variable in _UNCOMPARED_SETTINGS or variable.startswith(BOOTSTRAP):
             continue
         values = running.get(variable), desired.environment.get(variable)
-        if in_effect(name, values[0], before) != in_effect(name, values[1], after):
+        if effective_value(name, values[0], before) != effective_value(name, values[1], after):
             wider = " (now reachable from other machines)" if _becomes_reachable(variable, *values) else ""
             changes.append(Change(variable, values[0], None if values[1] is None else f"{values[1]}{wider}"))
     return (*changes, *_find_lost_features(desired, observed))
@@ -97,7 +97,7 @@ def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[
     if process is None:
         return
     after = directives(desired.unit)
-    for name, values in without(process.surroundings, after).items():
+    for name, values in lost_directives(process.surroundings, after).items():
         meaning = next((meaning for kind, meaning in _LOSS_DESCRIPTIONS.items() if name.startswith(kind)), None)
         if name == NETWORK and listens_on_loopback_only(desired.environment):
             meaning = "cannot reach it any more, because it only listens on the loopback address of the host"
@@ -118,13 +118,13 @@ SHARED_NAME_REMEDY = (
 )
 
 
-def has_to_move(directory: str) -> bool:
+def must_move_data(directory: str) -> bool:
     """Return whether an adoption must move the data out of this directory.
 
     That is the case for a container volume, which the engine deletes with the container, and for a directory that the
     unit's sandbox hides.
     """
-    return bool(volume_of(directory) or hidden_directory(directory))
+    return bool(containing_volume(directory) or hidden_directory(directory))
 
 
 def separate_config_dir(service: str) -> str:
@@ -132,14 +132,14 @@ def separate_config_dir(service: str) -> str:
     return f"/etc/quorum-{service}"
 
 
-def start_hint(keeper: Keeper) -> str:
+def start_hint(keeper: Supervisor) -> str:
     """Return the command or instruction that makes a supervisor start its stopped server again."""
     if keeper.kind == "kubelet":
         return f"move its manifest back to {keeper.name}"
     return f"systemctl start {keeper.unit}" if keeper.unit else f"{keeper.kind} start {keeper.name}"
 
 
-def differences(
+def find_adoption_obstacles(
     desired: Desired, member: Member, observed: ObservedHost, cluster_version: Version | None
 ) -> t.Iterator[tuple[str, str]]:
     """Yield a (problem, remedy) pair for each difference from the variables that prevents a member's adoption."""
@@ -181,7 +181,7 @@ def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t
         ("client", member.client_urls, desired.client_urls, "etcd_client_port"),
     ):
         # URLs that other machines cannot use may be replaced, and a machine may have new addresses.
-        listed = [url for url in urls if not unreachable(host_of(url)) and not _has_lost_address(observed, url)]
+        listed = [url for url in urls if not unreachable_reason(url_host(url)) and not _has_lost_address(observed, url)]
         if set(listed) <= set(expected):
             continue
         remedy = f"Set etcd_address and {port} to match the member list."
@@ -189,7 +189,7 @@ def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t
             remedy = f"Keep only one peer URL: etcdctl member update {member.id} --peer-urls={','.join(expected)}."
         elif set(map(_without_scheme, listed)) <= set(map(_without_scheme, expected)):
             remedy = _tls_remedy(observed)
-        elif word == "client" and {*map(host_of, listed)} != {*map(host_of, member.peer_urls)}:
+        elif word == "client" and {*map(url_host, listed)} != {*map(url_host, member.peer_urls)}:
             # etcd_address would change the peer URL, too.
             remedy = f"Set advertise-client-urls in its etcd_settings to {','.join(listed)}."
         yield f"its {word} URLs are {','.join(listed)}, not {','.join(expected)}", remedy
@@ -202,7 +202,9 @@ def _tls_remedy(observed: ObservedHost) -> str:
     """
     environment = observed.running
     present = [
-        f"{name}: {environment[variable_of(name)]}" for name in OWN_SETTINGS if environment.get(variable_of(name))
+        f"{name}: {environment[variable_for_flag(name)]}"
+        for name in USER_TLS_SETTINGS
+        if environment.get(variable_for_flag(name))
     ]
     if not any("https:" in setting for setting in present):
         return "Take the settings for TLS out of etcd_settings, and run. TLS can be enabled afterwards."
@@ -215,4 +217,4 @@ def _without_scheme(url: str) -> str:
 
 def _has_lost_address(observed: ObservedHost, url: str) -> bool:
     """Return whether a host's server is down and the host no longer has the address in the URL."""
-    return observed.process is None and bool(unassigned_addresses([(host_of(url), 0)], observed.system.addresses))
+    return observed.process is None and bool(unassigned_addresses([(url_host(url), 0)], observed.system.addresses))

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.address import host_of, http_parts, ip_of, is_loopback, meet
+from ...module_utils._core.address import addresses_overlap, http_parts, is_loopback, parse_ip, url_host
 from ...module_utils._core.model import Desired, ObservedHost
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
@@ -133,13 +133,13 @@ def is_served(address: str, port: int, desired: Desired) -> bool:
     """Return whether the desired server may accept clients at an IP address and port. An empty address is unknown."""
     settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
     return not address or any(
-        port == listen_port and (meet(host, address) or host == "0.0.0.0" or _is_name(host))
+        port == listen_port and (addresses_overlap(host, address) or host == "0.0.0.0" or _is_name(host))
         for host, listen_port in listen_addresses(desired.unit, settings or {_LISTEN: _DEFAULT_URL})
     )
 
 
 def _is_name(host: str) -> bool:
-    return ip_of(host) is None and not is_loopback(host)
+    return parse_ip(host) is None and not is_loopback(host)
 
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
@@ -185,8 +185,8 @@ def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, Obs
     for member in desired:
         addresses = observed[member.host].system.addresses
         for url in () if member.stands_by else member.client_urls:
-            parts, host = http_parts(url), host_of(url)
-            address = "127.0.0.1" if ip_of(host) is None and is_loopback(host) else host
+            parts, host = http_parts(url), url_host(url)
+            address = "127.0.0.1" if parse_ip(host) is None and is_loopback(host) else host
             if parts is None or not parts.port or not (is_loopback(host) or address in addresses):
                 continue
             if not is_served(address, parts.port, member):

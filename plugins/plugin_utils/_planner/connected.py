@@ -11,7 +11,7 @@ import dataclasses
 import re
 import typing as t
 
-from ...module_utils._core.address import ip_of, is_loopback
+from ...module_utils._core.address import is_loopback, parse_ip
 from ...module_utils._core.clients import ObservedClient, ObservedClients
 from ...module_utils._core.model import ObservedHost
 
@@ -99,10 +99,10 @@ def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses,
         else:
             connections[client.machine] += client.connections
     names = [f"{application} on {_join_hosts(list(hosts))}" for application, hosts in sorted(machines.items())]
-    addresses = [machine for machine in connections if ip_of(machine) is not None and not is_loopback(machine)]
+    addresses = [machine for machine in connections if parse_ip(machine) is not None and not is_loopback(machine)]
     known = name_addresses(addresses) if addresses else {}
     others = [known.get(machine, machine) for machine, _count in connections.most_common()]
-    names += sorted(dict.fromkeys(others), key=lambda machine: ip_of(machine) is not None)
+    names += sorted(dict.fromkeys(others), key=lambda machine: parse_ip(machine) is not None)
     rest = len(names[_MAX_NAMED:]) + unlisted
     more = [f"{'at least ' if unlisted else ''}{rest:,} more"] if rest else []
     return "; ".join([*names[:_MAX_NAMED], *more])

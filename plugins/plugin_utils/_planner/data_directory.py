@@ -10,7 +10,7 @@ import posixpath
 import typing as t
 
 from ...module_utils._core.model import Desired, ObservedData, ObservedHost, Space
-from .adoption import has_to_move
+from .adoption import must_move_data
 from .plan import condition
 from .refusals import Refusal
 
@@ -53,7 +53,7 @@ def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
     """Refuse data or a WAL that is not in the desired directory and cannot be moved there."""
     wal_dir = desired.environment.get("ETCD_WAL_DIR") or posixpath.join(desired.data_dir, "member", "wal")
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
-    if condition(observed) == "unmanaged" and not (observed.process and has_to_move(observed.data.path)):
+    if condition(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
         problem = "another tool runs the server. Its data can move once it is adopted"
     path, wal_path = observed.data.path, observed.data.wal_path
     if problem and posixpath.normpath(path) != posixpath.normpath(desired.data_dir):

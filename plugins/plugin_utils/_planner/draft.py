@@ -9,10 +9,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._cluster.quorum import joined_cluster
+from ...module_utils._cluster.quorum import initial_cluster_for_join
 from ...module_utils._core.model import Change, Desired, FenceRecord, Member
 from .messages import Message, PlanWarning
-from .plan import Step, Turn, find_file_changes, pending
+from .plan import Step, Turn, find_file_changes, find_restart_changes
 from .version_checks import forgets_promotions
 from .versions import VersionPath
 from .view import ClusterView
@@ -48,7 +48,7 @@ def make_step(
     """Return a step that lists its changes: by default, the differences between the host and the desired state."""
     observed = view.observed[desired.host]
     if changes is None:
-        changes = pending(desired, observed) or find_file_changes(desired, observed)
+        changes = find_restart_changes(desired, observed) or find_file_changes(desired, observed)
     return Step(desired.host, action, reason, changes, **fields)
 
 
@@ -59,7 +59,7 @@ def make_first_start_step(view: ClusterView, desired: Desired, member: Member, m
     before.
     """
     environment = {
-        "ETCD_INITIAL_CLUSTER": joined_cluster(members, member.id, desired.name),
+        "ETCD_INITIAL_CLUSTER": initial_cluster_for_join(members, member.id, desired.name),
         "ETCD_INITIAL_CLUSTER_STATE": "existing",
     }
     listed_urls = next(other.peer_urls for other in members if other.id == member.id)

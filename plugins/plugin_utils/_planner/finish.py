@@ -10,7 +10,7 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ...module_utils._core.address import host_of
+from ...module_utils._core.address import url_host
 from ...module_utils._core.model import ObservedHost
 from .addresses import address_warnings
 from .draft import Draft
@@ -73,7 +73,7 @@ def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, Versio
         # Without data, expect the removed member's ID, because a person may have left a copy of its data.
         step = dataclasses.replace(step, data_id=view.observed[step.host].data.member_id or step.remove)
     if step.starts_new_member:
-        address = host_of(view.get_desired(step.host).peer_urls[0])
+        address = url_host(view.get_desired(step.host).peer_urls[0])
         step = dataclasses.replace(step, reason=f"{step.reason}, at {address}")
     if step.host in view.unused and step.starts:
         reason = f"{step.reason}; {_UNUSED_SERVER_REASON}" if step.remove else _UNUSED_SERVER_REASON

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Desired, Member
-from .adoption import differences, list_stranded_containers
+from .adoption import find_adoption_obstacles, list_stranded_containers
 from .data_directory import check_data_move
 from .draft import make_first_start_step, make_step, warn_of_incomplete_data
 from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
@@ -99,7 +99,7 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
     state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
     return [
         Refusal.of("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
-        for reason, remedy in differences(desired, member, observed, find_cluster_version(view))
+        for reason, remedy in find_adoption_obstacles(desired, member, observed, find_cluster_version(view))
     ]
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.address import host_of, unreachable
+from ...module_utils._core.address import unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member
 from .forecast import Forecast
 from .member_changes import make_wait_steps
@@ -156,4 +156,4 @@ def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Memb
 
 def _is_unreachable(member: Member) -> bool:
     """Return whether other machines can use none of a member's peer URLs."""
-    return all(unreachable(host_of(url)) for url in member.peer_urls)
+    return all(unreachable_reason(url_host(url)) for url in member.peer_urls)

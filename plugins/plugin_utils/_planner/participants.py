@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.address import host_of, is_loopback
+from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import Desired
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
@@ -108,4 +108,4 @@ def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
 
 
 def _is_local(url: str) -> bool:
-    return is_loopback(host_of(url))
+    return is_loopback(url_host(url))

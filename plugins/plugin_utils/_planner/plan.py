@@ -368,7 +368,7 @@ def decommissioned(observed: ObservedHost) -> ObservedHost:
     )
 
 
-def pending(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
+def find_restart_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     """Return the differences between the running process and the desired server that need a restart.
 
     Bootstrap settings are ignored. The result is empty if no process runs.

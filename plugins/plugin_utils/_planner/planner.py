@@ -66,7 +66,7 @@ from .plan import (
     Step,
     Turn,
     condition,
-    pending,
+    find_restart_changes,
     with_name,
 )
 from .preflight import check_data, check_loopback_names, check_named_members, check_paths, check_quorum_is_lost
@@ -85,7 +85,7 @@ __all__ = (
     "Turn",
     "condition",
     "members_text",
-    "pending",
+    "find_restart_changes",
     "plan",
     "plan_text",
     "step_text",

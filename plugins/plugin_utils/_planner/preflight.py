@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._client.gateway_failures import needs_grpc
-from ...module_utils._core.address import host_of
+from ...module_utils._core.address import url_host
 from ...module_utils._core.model import Desired, ObservedHost
 from .adoption import start_hint
 from .data_directory import move_aside_hint
@@ -42,7 +42,7 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
 def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse a host that resolves another member's name to itself, because it would connect to its own server."""
     for desired in view.desired:
-        names = {host_of(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
+        names = {url_host(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
         for other in view.desired:
             system = view.observed[other.host].system
             local = sorted(names & set(system.own_names))

@@ -15,7 +15,7 @@ import yaml
 
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.text import printable
-from .._desired.errors import filled
+from .._desired.errors import format_messages
 
 
 @functools.lru_cache(maxsize=None)
@@ -40,7 +40,7 @@ class Refusal:
 
         :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases.
         """
-        reason, remedy = filled(texts(), code, "reason", "remedy", subject=subject, **values)
+        reason, remedy = format_messages(texts(), code, "reason", "remedy", subject=subject, **values)
         return cls(code.partition("/")[0], subject, reason, remedy)
 
 

@@ -12,7 +12,7 @@ from ...module_utils._core.model import Desired, ObservedHost, Space, size_text
 from ...module_utils._core.settings.listen_addresses import (
     listen_addresses,
     port_conflicts,
-    settings_with,
+    settings_listening_on,
     unassigned_addresses,
 )
 from ...module_utils._core.settings.unit import conflicting_drop_ins
@@ -141,7 +141,7 @@ def _name_user_settings(host_or_port: str, desired: Desired) -> str:
     The phrase is empty if role variables have set the address or port. These variables set one address for both clients
     and peers, and one port for each.
     """
-    names = settings_with(host_or_port, desired.environment)
+    names = settings_listening_on(host_or_port, desired.environment)
     own = {"listen-client-urls", "listen-peer-urls"} & {*names}
     is_derived = bool(own) if host_or_port.isdigit() else len(own) == 2
     return "" if is_derived or not names else f"{' and '.join(names)} in etcd_settings"

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._cluster.health import health_of, obstacles
+from ...module_utils._cluster.health import assess_health, switchover_obstacles
 from ...module_utils._core.model import Desired, Member
 from .draft import Draft
 from .forecast import Forecast
@@ -72,9 +72,9 @@ def _check_readiness(
         for host, observed in view.observed.items()
         if observed.local is not None
     ]
-    health = health_of(answers, view.members or ())
+    health = assess_health(answers, view.members or ())
     reasons = [f"{host.host} {host.why}" for host in view.absent if host.datacenter == datacenter]
     reasons += [f"{desired.host} is not a member" for desired in coming if desired.host not in listed]
-    reasons += obstacles(health, [listed[desired.host].id for desired in coming if desired.host in listed])
+    reasons += switchover_obstacles(health, [listed[desired.host].id for desired in coming if desired.host in listed])
     if reasons:
         yield Refusal.of("datacenter-not-ready/members", datacenter, reasons="; ".join(reasons))

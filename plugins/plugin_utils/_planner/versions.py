@@ -14,7 +14,7 @@ import typing as t
 
 from ...module_utils._core.model import Desired, ObservedData, ObservedHost
 from ...module_utils._core.version import Version
-from .._desired.member import ACCEPTS_NEWER_DATA
+from .._desired.member import MIN_DOWNGRADE_TARGET
 
 # The oldest release that may be upgraded to each minor version.
 VERSION_FLOORS = {"3.6": Version(3, 5, 26), "3.7": Version(3, 6, 11)}
@@ -94,8 +94,8 @@ def _find_downgrade_path(
         return VersionPath()  # an unfinished upgrade may be reverted
     if after[1] < before[1] - 1:
         return VersionPath("minor-version-skipped/down", {"next": f"{before.major}.{before.minor - 1}"})
-    if after < ACCEPTS_NEWER_DATA:
-        return VersionPath("downgrade-not-supported", {"oldest": ACCEPTS_NEWER_DATA})
+    if after < MIN_DOWNGRADE_TARGET:
+        return VersionPath("downgrade-not-supported", {"oldest": MIN_DOWNGRADE_TARGET})
     if agreed.cluster is None:
         return VersionPath("downgrade-needs-quorum")
     if not (begun or allow_downgrade):

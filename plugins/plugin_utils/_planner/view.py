@@ -9,8 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.model import Alarm, Desired, Member, ObservedHost, Status, leader_of
-from .plan import AbsentHost, PlanOptions, pending
+from ...module_utils._core.model import Alarm, Desired, Member, ObservedHost, Status, reported_leader_id
+from .plan import AbsentHost, PlanOptions, find_restart_changes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -61,7 +61,7 @@ class ClusterView:
 
     def needs_restart(self, desired: Desired) -> bool:
         """Return whether a running server differs from the desired server."""
-        return bool(pending(desired, self.observed[desired.host]))
+        return bool(find_restart_changes(desired, self.observed[desired.host]))
 
     def configured_peer_urls(self, host: str) -> tuple[str, ...]:
         """Return the peer URLs that the server on a host was last configured with."""
@@ -75,7 +75,7 @@ class ClusterView:
     def leader_id(self) -> str:
         """Return the member ID of the leader, or an empty string if it is unknown."""
         answers = [self.observed[desired.host].local for desired in self.desired]
-        return leader_of(local.status for local in answers if local is not None and local.status is not None)
+        return reported_leader_id(local.status for local in answers if local is not None and local.status is not None)
 
     def alarms(self) -> set[Alarm]:
         """Return the alarms that any server reports."""

@@ -13,7 +13,7 @@ import typing as t
 from ..point_in_time import Replay, choose_intact_replay, choose_replay
 from ..snapshot.files import Snapshot, SnapshotError
 from ..wal_archive.pieces import Chain, read_content, restorable
-from ..wal_archive.stored import Kept, state_by
+from ..wal_archive.stored import ClusterBackups, state_at
 
 _read_cached_content = functools.lru_cache(maxsize=8)(read_content)  # consecutive changes are in the same pieces
 _MAX_READ_LAG_SECONDS = 10.0  # the WAL archives of different hosts may be read this far apart
@@ -28,7 +28,7 @@ class Part(t.NamedTuple):
     begun: float
 
 
-def parts_of(
+def choose_parts(
     chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], since: float, until: float
 ) -> tuple[list[Part], list[Span]]:
     """Return the parts to replay for the time from ``since`` to ``until``, and the gaps between them, both in order.
@@ -80,24 +80,24 @@ def _first_read_time(chain: Chain) -> float:
     return moments[0][0] if moments else 0.0
 
 
-def missing(found: tuple[list[Part], list[Span]]) -> float:
-    """Return the total length in seconds of the gaps in a result of ``parts_of``."""
+def missing_seconds(found: tuple[list[Part], list[Span]]) -> float:
+    """Return the total length in seconds of the gaps in a result of ``choose_parts``."""
     return sum(end - begin for begin, end in found[1])
 
 
-def extent(kept: Kept, since: float, until: float) -> dict[str, t.Any]:
+def measure_coverage(kept: ClusterBackups, since: float, until: float) -> dict[str, t.Any]:
     """Measure how well a host's WAL archive covers a time span, for comparison with the archives of other hosts.
 
     The result has the covered ``seconds``, and the positions ``reached`` at ``until`` and ``before``, which is shortly
     before ``until``. A position is a list of the number of cluster IDs, the raft term and the raft index.
     """
     seconds = sum(max(0.0, min(end, until) - max(begin, since)) for begin, end in restorable(*kept))
-    states = (state_by(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
+    states = (state_at(kept.chains, moment) for moment in (until - _MAX_READ_LAG_SECONDS, until))
     before, reached = ([len(kept.ids), state.term, state.index] for state in states)
     return {"seconds": round(seconds), "before": before, "reached": max(before, reached)}
 
 
-def seen_at(all_chains: t.Iterable[Chain], entry: str) -> float | None:
+def find_entry_time(all_chains: t.Iterable[Chain], entry: str) -> float | None:
     """Return when the archiver saw a WAL entry, or ``None`` if the chains lack the entry or its exact time.
 
     ``entry`` has the form ``CLUSTER_ID-INDEX``. Of several entries with this index, the last entry counts, because a

@@ -28,10 +28,10 @@ from ..._data_directory.revisions import KeyRevision, revisions
 from ..._data_directory.wal_record import Fields, number
 from ..._data_directory.wal_tail import adapt_for_replay
 from ..point_in_time import Replay
-from ..snapshot.binaries import Programs
+from ..snapshot.binaries import Binaries
 from ..snapshot.unprivileged import scratch_directory
 from ..wal_archive.pieces import Content, Piece, committed_index, raft_index
-from ..wal_archive.replay import applied, begin, write_next_portion
+from ..wal_archive.replay import apply_wal, create_data_dir, write_next_portion
 from .applied import Access, Membership, State, find_applied, is_simulated
 from .join import Made, match_writes, previous_revisions, update_leases, writes
 from .parts import Part
@@ -43,8 +43,8 @@ from .requests import (
     Write,
     compaction_revision,
     decode_member_name,
+    decode_request,
     describe_request,
-    request_of,
 )
 
 _REFUSED = re.compile(r'"ts":"([^".]+).*"failed to apply request".*?\bID:\s*(\d+)')
@@ -181,7 +181,7 @@ class _Portion:
         index = number(entry.get(3))
         while index and self.requests and self.requests[-1].entry >= index:
             self.requests.pop()  # a new leader has replaced this entry
-        request = request_of(entry) if index > self._index else None
+        request = decode_request(entry) if index > self._index else None
         if request is not None:
             self.requests.append(request)
         if request is None or request.field in (0, PUBLISHED):
@@ -198,7 +198,7 @@ class _Portion:
 class Reader:
     """A collector for the wanted changes in parts of the WAL. ``total`` also counts matches beyond the limit."""
 
-    def __init__(self, programs: t.Callable[[str], Programs], directory: str, wanted: Wanted) -> None:
+    def __init__(self, programs: t.Callable[[str], Binaries], directory: str, wanted: Wanted) -> None:
         """Create a reader without any changes.
 
         :param programs: a function that returns etcd binaries that can read the snapshots of a version.
@@ -224,14 +224,14 @@ class Reader:
         programs = self._programs(replay.base.version)
         with scratch_directory(self._directory, programs.owner) as temporary:
             data_dir = os.path.join(temporary, "data")
-            begin(replay.base.path, replay.raft, data_dir)
+            create_data_dir(replay.base.path, replay.raft, data_dir)
             path = os.path.join(data_dir, "member", "snap", "db")
             reached = self._skip(programs, replay, data_dir, max(raft_index(path), 0))
             (index, revision), state, leases = self._read_initial_state(path)
             while reached < replay.index and not self.is_full:
                 portion = _Portion(part, index, revision)
                 reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.adapt)
-                with applied(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
+                with apply_wal(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
                     refusals = Refusals.of(server.logged())
                 with contextlib.closing(Database(path)) as database:
                     self._record_names(portion.names)
@@ -243,7 +243,7 @@ class Reader:
                     index, revision = database.applied()  # perhaps one more than etcd was asked for
             self._reached[replay.base.cluster_id] = replay.index
 
-    def _skip(self, programs: Programs, replay: Replay, data_dir: str, reached: int) -> int:
+    def _skip(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
         """Replay the pieces from before the wanted time without reading their changes. Return the index reached."""
         since = self._wanted.since - _POLL_SECONDS - 1  # the names of pieces have whole seconds
         early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
@@ -251,7 +251,7 @@ class Reader:
         last = committed_index(early[-1], later) if early and later else 0
         while reached + 3 < last < replay.index:
             reached = write_next_portion(data_dir, replay.pieces, replay.index, end=early[-1])
-            with applied(programs, data_dir, reached):
+            with apply_wal(programs, data_dir, reached):
                 pass
         return reached
 

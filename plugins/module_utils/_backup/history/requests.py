@@ -91,7 +91,7 @@ class Write(t.NamedTuple):
     prefix: bytes = b""
 
 
-def request_of(entry: Fields) -> Request | None:
+def decode_request(entry: Fields) -> Request | None:
     """Decode the request in a WAL entry. Return ``None`` for an entry without a request, or with a v2 request."""
     index, data = number(entry.get(3)), message(entry, 4)
     if number(entry.get(1)):

@@ -23,8 +23,8 @@ import typing as t
 
 from ..._core.errors import Refused
 from ..._core.settings.envfile import parse
-from ..._machine.files import move_whole, read_text, sync
-from ..._machine.progress import PATIENCE, run
+from ..._machine.files import move_atomically, read_text, sync
+from ..._machine.progress import STALL_TIMEOUT_SECONDS, run
 from ..._machine.trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
 from .unprivileged import Ids, Shared, end_with_parent, executable_file, find_owner, lent_directory, readable_file
@@ -41,7 +41,7 @@ _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
 _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
 
 
-def program_path(name: str, path: str | None = None) -> str:
+def find_executable(name: str, path: str | None = None) -> str:
     """Return the path of an executable, or an empty string if it is not found.
 
     ``path``, by default this process's ``PATH``, is searched first. The usual directories follow, because sudo may have
@@ -60,7 +60,7 @@ def leave_network() -> None:
         unshare(_NEW_USER | _NEW_NETWORK)
 
 
-class Programs:
+class Binaries:
     """The binaries ``etcd``, ``etcdctl`` and ``etcdutl`` of one release, and the connection that etcdctl uses.
 
     :param environment: the ``ETCDCTL_*`` variables.
@@ -188,7 +188,9 @@ class Programs:
         except OSError as error:
             raise SnapshotError(f"{self.path(name)} cannot be run: {error.strerror}.") from None
         except subprocess.TimeoutExpired:
-            raise SnapshotError(f"{name} {subcommand} made no progress for {PATIENCE:.0f} s, and was killed.") from None
+            raise SnapshotError(
+                f"{name} {subcommand} made no progress for {STALL_TIMEOUT_SECONDS:.0f} s, and was killed."
+            ) from None
 
 
 def require_trusted_binary(path: str) -> None:
@@ -206,7 +208,7 @@ def require_trusted_binary(path: str) -> None:
         raise SnapshotError(str(error)) from None
 
 
-def programs_of(config_dir: str) -> Programs:
+def instance_binaries(config_dir: str) -> Binaries:
     """Return the etcd binaries of an instance, with the connection from its ``etcdctl.env``.
 
     For a container instance, the binaries are first copied from its image.
@@ -215,23 +217,23 @@ def programs_of(config_dir: str) -> Programs:
     """
     release, container = os.path.join(config_dir, "release"), {}
     if not os.path.isdir(release):
-        container = variables_in(os.path.join(config_dir, "container.env"))
+        container = read_variables(os.path.join(config_dir, "container.env"))
         if not container.get("QUORUM_IMAGE_ID"):
             raise SnapshotError(f"{config_dir} has no installed instance. Run quorum.etcd.site first.")
         release = copy_image_binaries(container["QUORUM_IMAGE_ID"], config_dir)
-    connection = variables_in(os.path.join(config_dir, "etcdctl.env"))
-    data_dir = variables_in(os.path.join(config_dir, "etcd.env")).get("ETCD_DATA_DIR", "")
-    return Programs(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
+    connection = read_variables(os.path.join(config_dir, "etcdctl.env"))
+    data_dir = read_variables(os.path.join(config_dir, "etcd.env")).get("ETCD_DATA_DIR", "")
+    return Binaries(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
 
 
-def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Programs:
+def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Binaries:
     """Return the binaries for scheduled backups: the binaries that ``config`` names, or else those of the instance.
 
     ``config`` is the content of ``backup.json``, and ``path`` is its path.
     """
     if config.get("programs"):
-        return Programs(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
-    return programs_of(os.path.dirname(path))
+        return Binaries(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
+    return instance_binaries(os.path.dirname(path))
 
 
 def _login() -> dict[str, str]:
@@ -302,7 +304,7 @@ def _publish(temporary: str, directory: str) -> None:
             sync(entry.path)
     if _has_empty_file(directory):
         shutil.rmtree(directory)
-    move_whole(temporary, directory)
+    move_atomically(temporary, directory)
 
 
 def _has_empty_file(directory: str) -> bool:
@@ -343,7 +345,7 @@ def _run_engine(name: str, *words: str) -> tuple[int, str]:
     return done.returncode, done.stdout.strip()
 
 
-def variables_in(path: str) -> dict[str, str]:
+def read_variables(path: str) -> dict[str, str]:
     """Parse an environment file. Return an empty dictionary if the file is missing or unreadable.
 
     Shell syntax in a file that shells source is ignored: ``export``, and a trailing ``${...}`` expansion.

@@ -14,7 +14,7 @@ from .files import verify
 
 
 @contextlib.contextmanager
-def database_in(path: str) -> t.Iterator[Database]:
+def open_database(path: str) -> t.Iterator[Database]:
     """Open the database in a snapshot after verifying its checksum.
 
     :raises SnapshotError: the snapshot is damaged, or cannot be read.

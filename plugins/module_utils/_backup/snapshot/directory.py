@@ -14,7 +14,7 @@ import tempfile
 import typing as t
 
 from ..._core.errors import Refused
-from ..._machine.files import existing_directory, held, list_directory, remove_file
+from ..._machine.files import file_lock, list_directory, nearest_existing_directory, remove_file
 from ..._machine.owner_files import change_tree_owner, open_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted, user_name
 from .files import PARTIAL, SnapshotError
@@ -32,7 +32,7 @@ def is_safe(path: str) -> bool:
     untrusted = find_untrusted(path)
     if untrusted is None:
         return True
-    current = existing_directory(os.path.realpath(path))
+    current = nearest_existing_directory(os.path.realpath(path))
     if os.path.commonpath([current, untrusted.path]) != untrusted.path:
         return False
     try:
@@ -86,7 +86,7 @@ def make_directory(path: str, service_user: str = "") -> None:
         raise SnapshotError(str(error)) from None
 
 
-def service_user_of(owner: tuple[int, int] | None) -> str:
+def service_user_name(owner: tuple[int, int] | None) -> str:
     """Return the name of the user that temporary servers run as, or an empty string if they keep the current user."""
     return "" if owner is None else user_name(owner[0])
 
@@ -102,7 +102,7 @@ def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
     make_directory(directory, service_user)
     with contextlib.ExitStack() as stack:
         try:
-            stack.enter_context(held(os.path.join(directory, LOCK), limit=LOCK_TIMEOUT_SECONDS))
+            stack.enter_context(file_lock(os.path.join(directory, LOCK), limit=LOCK_TIMEOUT_SECONDS))
         except BlockingIOError:
             raise SnapshotError(
                 f"Another process has been working in {directory} for more than {LOCK_TIMEOUT_SECONDS:.0f} s.",

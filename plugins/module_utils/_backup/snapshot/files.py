@@ -15,7 +15,7 @@ import re
 import typing as t
 
 from ..._core.errors import QuorumError
-from ..._machine.files import list_directory, move_whole, remove_file, write_whole
+from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
 
 PARTIAL = ".partial-"
@@ -94,12 +94,12 @@ def verify(path: str) -> None:
         raise SnapshotError(DAMAGED.format(path))
 
 
-def space_for(size: int) -> int:
+def required_space(size: int) -> int:
     """Return the free bytes needed for a file of ``size`` bytes, including a reserve for a member on the same disk."""
     return size + min(size, _RESERVE_BYTES)
 
 
-def is_whole(path: str) -> bool:
+def is_intact(path: str) -> bool:
     """Return whether a snapshot file is readable and has a valid checksum."""
     try:
         verify(path)
@@ -196,9 +196,9 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     if target_path in of_others or not snapshot.cluster_id:
         target_path = "-".join([target_path[: -len(".db")], *snapshot.ids[:1]]) + ".db"
     text = json.dumps(dataclasses.asdict(dataclasses.replace(snapshot, path=target_path)), indent=1)
-    write_whole(f"{target_path}.json", text, 0o600)
+    write_atomically(f"{target_path}.json", text, 0o600)
     os.chmod(snapshot.path, 0o600)
-    move_whole(snapshot.path, target_path)
+    move_atomically(snapshot.path, target_path)
     return Snapshot(**json.loads(text))
 
 

@@ -19,16 +19,16 @@ import re
 import time
 import typing as t
 
-from ..._machine.files import read_text, write_whole
-from .binaries import program_path
+from ..._machine.files import read_text, write_atomically
+from .binaries import find_executable
 from .directory import is_safe, make_directory
 from .files import RepositoryMissing, SnapshotError
 from .metrics import Config, remove_metrics, write_gauges
 from .restic import Restic, is_repository_configured
-from .stored_note import Stored, note_of, stored
+from .stored_note import StoreOutcome, note_path, read_store_outcome
 
 if t.TYPE_CHECKING:
-    from .binaries import Programs
+    from .binaries import Binaries
 
 KEYS = "/quorum.etcd/repositories/"
 _ACCEPT = f"etcdctl del --prefix {KEYS} on a member"
@@ -44,37 +44,37 @@ _CHECK_STALL_SECONDS = 20.0  # how long a repository may be unresponsive during 
 
 @contextlib.contextmanager
 def storing(
-    repository: Restic, programs: Programs, note: str, *, metrics: Config | None = None, new: bool = False
+    repository: Restic, programs: Binaries, note: str, *, metrics: Config | None = None, new: bool = False
 ) -> t.Iterator[None]:
     """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
-    :param note: the path of the file that records the outcome, see ``note_of``.
+    :param note: the path of the file that records the outcome, see ``note_path``.
     :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
     :param new: accept a different repository than before, or create a missing repository.
     :raises SnapshotError: the repository is not the cluster's own.
     """
     try:
-        identity = verify(repository, programs, begun=bool(stored(note).time), used=_used_id(note), new=new)
+        identity = verify(repository, programs, begun=bool(read_store_outcome(note).time), used=_used_id(note), new=new)
         yield
     except SnapshotError as error:
-        _record_outcome(Stored(stored(note).time, str(error)), note, metrics)
+        _record_outcome(StoreOutcome(read_store_outcome(note).time, str(error)), note, metrics)
         raise
-    _record_outcome(Stored(time.time()), note, metrics)
+    _record_outcome(StoreOutcome(time.time()), note, metrics)
     if identity != _used_id(note):
-        write_whole(_id_file(note), identity, 0o600)
+        write_atomically(_id_file(note), identity, 0o600)
 
 
 def check_new_variables(
-    config: Config, environment: t.Mapping[str, str], programs: Programs, *, check_mode: bool
+    config: Config, environment: t.Mapping[str, str], programs: Binaries, *, check_mode: bool
 ) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
     Outside check mode, the result replaces the problem that the host recorded with the previous variables, as if a
     backup had been attempted.
     """
-    note = note_of(config["directory"], config["cluster"], config["config_dir"])
-    former, problem = stored(note), ""
-    if is_repository_configured(environment) and program_path("restic", environment.get("PATH")):
+    note = note_path(config["directory"], config["cluster"], config["config_dir"])
+    former, problem = read_store_outcome(note), ""
+    if is_repository_configured(environment) and find_executable("restic", environment.get("PATH")):
         try:
             repository = Restic(config["cluster"], environment, silence=_CHECK_STALL_SECONDS)
             exists = verify(repository, programs, begun=bool(former.time), used=_used_id(note), looks=True)
@@ -87,7 +87,7 @@ def check_new_variables(
         remove_metrics(config, "repository")
         if (former.problem or problem) and is_safe(config["directory"]):
             make_directory(config["directory"])
-            _record_outcome(Stored(former.time, problem), note, config if problem else None)
+            _record_outcome(StoreOutcome(former.time, problem), note, config if problem else None)
     return problem
 
 
@@ -102,16 +102,16 @@ def _used_id(note: str) -> str:
     return read_text(_id_file(note))
 
 
-def _record_outcome(outcome: Stored, note: str, metrics: Config | None) -> None:
+def _record_outcome(outcome: StoreOutcome, note: str, metrics: Config | None) -> None:
     """Write the outcome of an attempt to store a backup to the file ``note``, and to the metrics if configured."""
-    write_whole(note, json.dumps(outcome), 0o644)
+    write_atomically(note, json.dumps(outcome), 0o644)
     if metrics:
         values = {"stored_timestamp_seconds": outcome.time, "failed": bool(outcome.problem)}
         write_gauges(metrics, "repository", values)
 
 
 def verify(
-    repository: Restic, programs: Programs, *, begun: bool, used: str = "", new: bool = False, looks: bool = False
+    repository: Restic, programs: Binaries, *, begun: bool, used: str = "", new: bool = False, looks: bool = False
 ) -> str:
     """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
 
@@ -159,7 +159,7 @@ def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None,
     return f"The cluster's restic repository was not found at {location}: {reason} {_IF_MISSING}"
 
 
-def _read_repository_ids(programs: Programs) -> dict[str, str] | None:
+def _read_repository_ids(programs: Binaries) -> dict[str, str] | None:
     """Return the repository IDs that are stored in the cluster, by etcd key, or ``None`` if the member does not answer.
 
     Clients can write these keys, too. Entries that are not in the collection's format are ignored.

@@ -29,7 +29,7 @@ import typing as t
 
 from ..._machine.progress import run
 from ..._machine.waiting import Waiting
-from .binaries import failure_reason, program_path
+from .binaries import failure_reason, find_executable
 from .files import RepositoryMissing, Snapshot, SnapshotError, filter_by_cluster, minimum_to_keep
 from .order import CLOCK_SKEW_SECONDS, read_state
 from .unprivileged import end_with_parent
@@ -56,14 +56,14 @@ def tagged_cluster_ids(entry: Entry) -> tuple[str, ...]:
     )
 
 
-def numbers_in(entry: Entry) -> tuple[int, ...]:
+def stored_numbers(entry: Entry) -> tuple[int, ...]:
     """Return the numbers that were stored with an entry: for a snapshot, its ``RaftState``."""
     matches = filter(None, map(_NUMBERS_PATTERN.fullmatch, entry.get("excludes") or ()))
     return next((tuple(map(int, match[1].split("_"))) for match in matches), ())
 
 
 def _numbers_option(numbers: t.Sequence[int]) -> list[str]:
-    """Return the ``restic backup`` arguments that store these numbers with the entry, see ``numbers_in``."""
+    """Return the ``restic backup`` arguments that store these numbers with the entry, see ``stored_numbers``."""
     return ["--exclude", _NUMBERS_PREFIX + "_".join(map(str, numbers))] if numbers else []
 
 
@@ -113,7 +113,7 @@ class Restic:
         inherited = {name: value for name, value in os.environ.items() if name.lower() not in own}
         given = {name: str(value) for name, value in environment.items()}  # values from YAML may be numbers
         self._environment = {**inherited, "RESTIC_PROGRESS_FPS": "0", **given}
-        self._program = program_path(program, self._environment.get("PATH")) or program
+        self._program = find_executable(program, self._environment.get("PATH")) or program
         self._patience, self._silence = patience, silence
         self._cluster = cluster
         self._named = ("--host", cluster, "--tag", self._TAG)
@@ -276,7 +276,7 @@ class Restic:
 
         The result's ``path`` is the entry's ID. Its ``time`` is rounded up, because file names have whole seconds.
         """
-        revision = next(iter(numbers_in(entry)), 0)
+        revision = next(iter(stored_numbers(entry)), 0)
         return Snapshot(
             entry["id"],
             self._cluster,

@@ -17,13 +17,13 @@ import sys
 import time
 import typing as t
 
-from ..._machine.files import written_at
-from .binaries import Programs, scheduled_binaries
+from ..._machine.files import modification_time
+from .binaries import Binaries, scheduled_binaries
 from .files import Snapshot, SnapshotError, filter_by_cluster, prune, snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import storing
 from .restic import Restic, is_repository_configured
-from .stored_note import note_of
+from .stored_note import note_path
 from .unprivileged import end_with_parent
 from .verification import NO_SPACE_REMEDY, Cluster, take
 
@@ -65,7 +65,7 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     return _describe_snapshot(snapshot)
 
 
-def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, first: Snapshot) -> None:
+def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
     """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
     The timer cannot take those snapshots, because it cannot start a unit that is still running. The newest snapshot is
@@ -75,7 +75,7 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, fir
     :raises SnapshotError: a snapshot could not be stored.
     """
     files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED_FILES)]
-    written = [written_at(file) for file in files]
+    written = [modification_time(file) for file in files]
     waiting, newest = [first], first
     while waiting:
         snapshot = waiting.pop()
@@ -83,7 +83,9 @@ def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Programs, fir
         with subprocess.Popen(command, preexec_fn=lambda: end_with_parent(by=signal.SIGINT)) as process:  # noqa: PLW1509
             while not _ends_in_this_period(process, config):
                 try:
-                    taken = take_turn(config, programs) if written == [written_at(file) for file in files] else None
+                    taken = (
+                        take_turn(config, programs) if written == [modification_time(file) for file in files] else None
+                    )
                 except (SnapshotError, OSError) as error:  # the next snapshot may succeed
                     sys.stderr.write(f"{error}\n")
                 else:
@@ -111,7 +113,7 @@ def host_tool_command(*words: str) -> list[str]:
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 
-def take_turn(config: t.Mapping[str, t.Any], programs: Programs) -> Snapshot | None:
+def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
     """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn."""
     seen = Cluster(programs)
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
@@ -122,7 +124,7 @@ def take_turn(config: t.Mapping[str, t.Any], programs: Programs) -> Snapshot | N
     return _take(config, programs, seen.voters)
 
 
-def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> str:
+def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
     """Take a snapshot, store it in the repository if there is one, and prune old snapshots. Return a message.
 
     :raises SnapshotError: the snapshot could not be taken or stored.
@@ -132,7 +134,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> s
     return _describe_snapshot(snapshot)
 
 
-def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot, *, is_late: bool = False) -> None:
+def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
     """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
     ``is_late`` means that a newer snapshot was already reported. Such a snapshot is only stored, without pruning or
@@ -141,7 +143,9 @@ def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot,
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if is_repository_configured(os.environ):
         repository = Restic(cluster, os.environ)
-        with storing(repository, programs, note_of(config["directory"], cluster, config["config_dir"]), metrics=config):
+        with storing(
+            repository, programs, note_path(config["directory"], cluster, config["config_dir"]), metrics=config
+        ):
             unpruned = repository.store(snapshot, keep, _retained_periods(config))
         if unpruned is not None:
             write_gauges(config, "repository_pruning", {"failed": bool(unpruned)}, snapshot.cluster_id)
@@ -151,7 +155,7 @@ def store(config: t.Mapping[str, t.Any], programs: Programs, snapshot: Snapshot,
         write_metrics(config, snapshot)
 
 
-def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Snapshot:
+def _take(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
     """Take a snapshot, and prune old snapshots by the schedule's retention.
 
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
@@ -162,7 +166,7 @@ def _take(config: t.Mapping[str, t.Any], programs: Programs, voters: int) -> Sna
 
 
 def take_and_prune(
-    programs: Programs, directory: str, cluster: str, keep: float, least: int = 1, *, prove: bool = True
+    programs: Binaries, directory: str, cluster: str, keep: float, least: int = 1, *, prove: bool = True
 ) -> tuple[Snapshot, list[str]]:
     """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 

@@ -22,8 +22,14 @@ import tempfile
 import time
 import typing as t
 
-from ..._machine.progress import IDLE_SERVER, PATIENCE, Progress, processor_time, work_of_server
-from .binaries import Programs, failure_reason, leave_network
+from ..._machine.progress import (
+    IDLE_SERVER_WORK_PER_SECOND,
+    STALL_TIMEOUT_SECONDS,
+    Progress,
+    cpu_seconds,
+    measure_server_work,
+)
+from .binaries import Binaries, failure_reason, leave_network
 from .files import SnapshotError
 from .unprivileged import Shared, end_with_parent, executable_file, lent_directory
 
@@ -54,7 +60,7 @@ class _UnixConnection(http.client.HTTPConnection):
     """
 
     def __init__(self, path: str, uid: int) -> None:
-        super().__init__("localhost", timeout=PATIENCE)
+        super().__init__("localhost", timeout=STALL_TIMEOUT_SECONDS)
         self._path, self._uid = path, uid
 
     def connect(self) -> None:
@@ -85,8 +91,10 @@ class TemporaryServer:
             self._log.seek(0)
             reason = failure_reason(self._log.read().decode("utf-8", "replace"), self._process.returncode)
             raise SnapshotError(f"etcd does not start with this data: {reason}")
-        if progress is not None and progress.stalled(time.monotonic(), work_of_server(self._process.pid)):
-            raise SnapshotError(f"etcd does not answer with this data, and has done nothing for {PATIENCE:.0f} s.")
+        if progress is not None and progress.stalled(time.monotonic(), measure_server_work(self._process.pid)):
+            raise SnapshotError(
+                f"etcd does not answer with this data, and has done nothing for {STALL_TIMEOUT_SECONDS:.0f} s."
+            )
 
     def logged(self) -> t.Iterator[str]:
         """Yield the lines that the server has logged so far."""
@@ -104,13 +112,13 @@ class TemporaryServer:
 
         :raises SnapshotError: the server has compacted that revision.
         """
-        before = processor_time(self._process.pid)
+        before = cpu_seconds(self._process.pid)
         try:
             answer = self._ask("/members/hashkv", json.dumps({"revision": revision}))
         except ValueError:  # etcd sends errors as plain text
             raise SnapshotError(f"etcd returns no hash of revision {revision}.") from None
         values = (revision or int(answer["header"]["revision"]), int(answer["hash"]), int(answer["compact_revision"]))
-        return Hash(*values, seconds=processor_time(self._process.pid) - before)
+        return Hash(*values, seconds=cpu_seconds(self._process.pid) - before)
 
     def peer_urls(self) -> dict[str, tuple[str, ...]]:
         """Return the peer URLs of all members by ID, from this server's member list."""
@@ -124,7 +132,7 @@ class TemporaryServer:
         self.verify_running()
         with contextlib.closing(_UnixConnection(os.path.join(self._place, _SOCKETS, _PEER), self._uid)) as connection:
             connection.request("GET", path, body)
-            progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
+            progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
             while not select.select([connection.sock], [], [], _POLL_SECONDS)[0]:
                 self.verify_running(progress)
             return json.loads(connection.getresponse().read())
@@ -140,7 +148,7 @@ class TemporaryServer:
 
 @contextlib.contextmanager
 def serving(
-    programs: Programs,
+    programs: Binaries,
     data_dir: str,
     *,
     owner: tuple[int, int] | None = None,
@@ -210,7 +218,7 @@ def serving(
         ) as process:
             try:
                 server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
-                progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
+                progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
                 while not server.answers():
                     server.verify_running(progress)
                     time.sleep(0.05)
@@ -218,7 +226,7 @@ def serving(
             finally:
                 process.terminate()
                 try:
-                    process.wait(PATIENCE)
+                    process.wait(STALL_TIMEOUT_SECONDS)
                 except subprocess.TimeoutExpired:
                     process.kill()
 

@@ -14,7 +14,7 @@ import typing as t
 from .files import plain_name
 
 
-class Stored(t.NamedTuple):
+class StoreOutcome(t.NamedTuple):
     """The outcome of a host's attempts to store backups in the repository.
 
     ``time`` is the last success in seconds since the epoch, or 0 if there was none. ``problem`` is why the last attempt
@@ -25,7 +25,7 @@ class Stored(t.NamedTuple):
     problem: str = ""
 
 
-def note_of(directory: str, cluster: str, config_dir: str) -> str:
+def note_path(directory: str, cluster: str, config_dir: str) -> str:
     """Return the path of an instance's note in the backup directory.
 
     The file name includes the instance, because another instance may belong to a cluster with the same name.
@@ -33,8 +33,8 @@ def note_of(directory: str, cluster: str, config_dir: str) -> str:
     return os.path.join(directory, f"{plain_name(cluster)}-{plain_name(os.path.basename(config_dir))}.stored")
 
 
-def stored(note: str) -> Stored:
+def read_store_outcome(note: str) -> StoreOutcome:
     """Read the note that ``repository.storing`` writes. Return an empty note if the file is missing or not valid."""
     with contextlib.suppress(OSError, ValueError, TypeError), open(note, encoding="utf-8") as file:
-        return Stored(*json.load(file))
-    return Stored()
+        return StoreOutcome(*json.load(file))
+    return StoreOutcome()

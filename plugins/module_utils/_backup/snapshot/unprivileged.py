@@ -26,10 +26,10 @@ import subprocess
 import tempfile
 import typing as t
 
-from ..._machine.files import held, list_directory, verify_free
+from ..._machine.files import file_lock, list_directory, verify_free
 from ..._machine.owner_files import change_tree_owner, copy_stream, open_directory, open_file
 from ..._machine.pinned_paths import descriptor_path
-from .files import PARTIAL, SnapshotError, space_for
+from .files import PARTIAL, SnapshotError, required_space
 
 Ids = t.Tuple[int, int]
 
@@ -94,7 +94,9 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
             return
     _remove_abandoned_scratch()
     verify_free(_LOCAL_SCRATCH, needed_bytes, f"a temporary copy of the data in {directory}", SnapshotError)
-    with tempfile.TemporaryDirectory(prefix=_LOCAL_PREFIX, dir=_LOCAL_SCRATCH) as temporary, held(temporary, limit=1):
+    with tempfile.TemporaryDirectory(prefix=_LOCAL_PREFIX, dir=_LOCAL_SCRATCH) as temporary, file_lock(
+        temporary, limit=1
+    ):
         yield temporary
 
 
@@ -129,7 +131,7 @@ def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shar
             stack.enter_context(_read_permission(source.fileno(), owner[0]))
         if not _succeeds(["head", "-c1", shared.path], shared, owner):
             size = os.fstat(source.fileno()).st_size
-            verify_free(scratch, size + space_for(size), "restoring a copy of the snapshot", SnapshotError)
+            verify_free(scratch, size + required_space(size), "restoring a copy of the snapshot", SnapshotError)
             copy_path = os.path.join(stack.enter_context(tempfile.TemporaryDirectory(dir=scratch)), "snapshot")
             copy_stream(source, copy_path)
             copy = stack.enter_context(open(copy_path, "rb")).fileno()
@@ -223,7 +225,7 @@ def _remove_abandoned_scratch() -> None:
         path = os.path.join(_LOCAL_SCRATCH, name)
         with contextlib.suppress(OSError):
             if name.startswith(_LOCAL_PREFIX) and os.lstat(path).st_uid == os.geteuid() and list_directory(path):
-                with held(path, limit=0):
+                with file_lock(path, limit=0):
                     shutil.rmtree(path)
 
 

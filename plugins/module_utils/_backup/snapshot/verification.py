@@ -21,18 +21,18 @@ import tempfile
 import time
 import typing as t
 
-from ..._data_directory.restore_note import restored
+from ..._data_directory.restore_note import read_restore_note
 from ..._machine.files import verify_free
-from .binaries import Programs
-from .directory import locked, make_directory, service_user_of
-from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, space_for, verify
+from .binaries import Binaries
+from .directory import locked, make_directory, service_user_name
+from .files import PARTIAL, Snapshot, SnapshotError, keep_snapshot, plain_name, required_space, verify
 from .server import Hash, serving
 from .unprivileged import scratch_directory
 
 NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
 MAX_ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
-LARGE = 32 << 20  # etcd hashes a database of this size in 0.4 s, even with the shortest keys
+LARGE_DATABASE_BYTES = 32 << 20  # etcd hashes a database of this size in 0.4 s, even with the shortest keys
 MAX_STALL_SECONDS = 0.5  # how long a member may stop writing to compute a hash
 _MAX_REPEATABLE_SECONDS = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
 _NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
@@ -48,7 +48,7 @@ class Cluster:
     :raises SnapshotError: the member does not answer, or has no quorum.
     """
 
-    def __init__(self, programs: Programs) -> None:
+    def __init__(self, programs: Binaries) -> None:
         self._programs = programs
         answers = programs.ask("endpoint", "status")
         if not answers:
@@ -59,7 +59,7 @@ class Cluster:
         self._own = int(status["Status"]["header"]["member_id"])
         self._leader = int(status["Status"].get("leader", 0))
         listed = programs.ask("member", "list")  # needs a quorum
-        self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *restored(programs.data_dir)[1])
+        self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *read_restore_note(programs.data_dir)[1])
         self._members = listed["members"]
         self.urls = {str(member["name"]): tuple(member["peerURLs"]) for member in self._members if member.get("name")}
         self.voters = sum(not member.get("isLearner") for member in self._members)
@@ -68,7 +68,7 @@ class Cluster:
         )
 
     @classmethod
-    def known_ids(cls, programs: Programs) -> tuple[str, ...]:
+    def known_ids(cls, programs: Binaries) -> tuple[str, ...]:
         """Return all IDs of the cluster that ``programs`` connects to, or an empty tuple if it does not answer."""
         try:
             return cls(programs).ids
@@ -118,7 +118,7 @@ class Cluster:
         }
 
 
-def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
+def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
     The snapshot only appears in the directory after the verification. If ``prove`` is false, or there is no space for a
@@ -128,7 +128,7 @@ def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True
         cluster's.
     """
     seen = Cluster(programs)
-    make_directory(directory, service_user_of(programs.owner))
+    make_directory(directory, service_user_name(programs.owner))
     with locked(directory):
         free = verify_free(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)
         prove = prove and free > 2 * seen.size + _NEW_WAL_BYTES
@@ -145,17 +145,17 @@ def take(programs: Programs, directory: str, cluster: str, *, prove: bool = True
                     return keep_snapshot(snapshot, directory)
 
 
-def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
+def _take(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
     """Save one snapshot into a temporary directory, and describe it. With ``prove``, compare it with the members."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
-    if prove and seen.size > LARGE:
+    if prove and seen.size > LARGE_DATABASE_BYTES:
         content, problem = _verify_against_second_snapshot(programs, seen, path, directory)
     elif prove:
-        content = hash_of(programs, path, directory)
+        content = hash_snapshot(programs, path, directory)
         problem = compare_with(seen, content)
     else:
         verify(path)
@@ -176,7 +176,7 @@ def _take(programs: Programs, seen: Cluster, cluster: str, directory: str, *, pr
     )
 
 
-def _verify_against_second_snapshot(programs: Programs, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
+def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
     """Verify a large snapshot against a second snapshot from another member.
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
@@ -190,19 +190,19 @@ def _verify_against_second_snapshot(programs: Programs, seen: Cluster, path: str
     if other and shutil.disk_usage(directory).free < 2 * seen.size + _NEW_WAL_BYTES:
         lacking = "space for the data of another member"
     if lacking:
-        content = hash_of(programs, path, directory)
+        content = hash_snapshot(programs, path, directory)
         stalls = content.seconds > MAX_STALL_SECONDS
         return content, f"not compared, as there is no {lacking}" if stalls else compare_with(seen, content)
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
-    content = hash_of(programs, path, directory)
+    content = hash_snapshot(programs, path, directory)
     with contextlib.suppress(SnapshotError):
-        members[other] = hash_of(programs, second, directory, content.revision)
+        members[other] = hash_snapshot(programs, second, directory, content.revision)
     return content, _compare(content, members)
 
 
-def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) -> Hash:
+def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0) -> Hash:
     """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
     The hash is taken at ``revision``, by default the latest revision.
@@ -210,7 +210,7 @@ def hash_of(programs: Programs, path: str, directory: str, revision: int = 0) ->
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
-    with scratch_directory(directory, programs.owner, space_for(size) + _NEW_WAL_BYTES) as scratch:
+    with scratch_directory(directory, programs.owner, required_space(size) + _NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
         programs.restore(path, data_dir)
         with serving(programs, data_dir, leaderless=50) as server:

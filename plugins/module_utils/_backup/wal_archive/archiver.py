@@ -36,15 +36,15 @@ from ..._data_directory.wal_tail import (
     Gap,
     NewRecords,
     Position,
-    beginning,
+    find_start_position,
     is_valid,
     is_whole_raft_snapshot,
     newest_raft_snapshot,
     read_new_records,
 )
-from ..._machine.files import list_directory, remove_file, verify_free, write_whole, written_at
+from ..._machine.files import list_directory, modification_time, remove_file, verify_free, write_atomically
 from ..._machine.owner_files import read_file
-from ..snapshot.binaries import scheduled_binaries, variables_in
+from ..snapshot.binaries import read_variables, scheduled_binaries
 from ..snapshot.directory import make_directory
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, snapshots
 from ..snapshot.metrics import write_gauges
@@ -52,17 +52,17 @@ from ..snapshot.repository import storing
 from ..snapshot.restic import Restic, is_repository_configured
 from ..snapshot.scheduled import back_up, host_tool_command
 from ..snapshot.scheduled import main as take_snapshot
-from ..snapshot.stored_note import note_of
+from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
 from .pieces import (
     Chain,
     Content,
     Piece,
+    archive_directory,
     can_begin,
     chain_name,
     chains,
     chains_before_rename,
-    directory_of,
     is_base,
     outdated_pieces,
     read_content,
@@ -84,7 +84,7 @@ _NICE = 10
 # of a member's marker file, which is rewritten whenever its WAL archive was stored in the repository
 _STORED_MARKER_PREFIX = "stored-"
 _MAX_DATABASE_READS = 5
-_FORGET = 60  # replaced entries of the restic repository are forgotten once in this many periods
+_FORGET_INTERVAL_PERIODS = 60  # replaced entries of the restic repository are forgotten once in this many periods
 
 T = t.TypeVar("T")
 
@@ -101,7 +101,7 @@ class Config(t.NamedTuple):
 
         :raises SnapshotError: the WAL directory does not exist yet.
         """
-        settings = variables_in(os.path.join(os.path.dirname(self.path), "etcd.env"))
+        settings = read_variables(os.path.join(os.path.dirname(self.path), "etcd.env"))
         data = self.values.get("data_dir") or settings.get("ETCD_DATA_DIR", "")
         log = self.values.get("wal_dir") or settings.get("ETCD_WAL_DIR") or os.path.join(data, "member", "wal")
         if not os.path.isdir(log):
@@ -127,7 +127,7 @@ class Archive:
         self._log, self._data, self._clock = log, data, clock
         self._lock = threading.Lock()
         self._raft = newest_raft_snapshot(data)[1]
-        self._position, metadata = beginning(log, self._raft)
+        self._position, metadata = find_start_position(log, self._raft)
         self._metadata = metadata.hex()
         ids = fields(metadata)
         self.member_id, self.cluster_id = (format(number(ids.get(field)), "x") for field in (1, 2))
@@ -138,7 +138,7 @@ class Archive:
         own = [chain for chain in chains(backups, cluster) if chain.member_id == self.member_id]
         present = find_present_chain(own, log)
         if present is None or not self._continue(present):
-            self._begin(directory_of(backups, cluster))
+            self._begin(archive_directory(backups, cluster))
         self._clear()
 
     def is_writing(self, chain: Chain) -> bool:
@@ -303,9 +303,9 @@ def archive(config: Config, stopping: threading.Event) -> None:
     cluster, backups = config.values["cluster"], config.values["directory"]
     log, data = config.places
     make_directory(backups)
-    make_directory(directory_of(backups, cluster))
+    make_directory(archive_directory(backups, cluster))
     current = Archive(backups, cluster, log, data, time.time)
-    _remove_partial_files(directory_of(backups, cluster), current.member_id)
+    _remove_partial_files(archive_directory(backups, cluster), current.member_id)
     report(config, current)  # otherwise no alert would fire if the first piece cannot be written
     helper: subprocess.Popen[bytes] | None = None
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
@@ -418,13 +418,13 @@ def report(config: Config, current: Archive) -> list[Chain]:
         "interval_seconds": config.values["log_every"],
     }
     if is_repository_configured(os.environ):
-        mark = os.path.join(directory_of(backups, cluster), _STORED_MARKER_PREFIX + current.member_id)
-        values["stored_timestamp_seconds"] = written_at(mark)
+        mark = os.path.join(archive_directory(backups, cluster), _STORED_MARKER_PREFIX + current.member_id)
+        values["stored_timestamp_seconds"] = modification_time(mark)
     write_gauges(config.values, "log_archive", values, current.cluster_id)
     return own
 
 
-def keep(config: Config, member_id: str) -> str:
+def maintain_archive(config: Config, member_id: str) -> str:
     """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
 
     Remove outdated pieces. If it is this member's turn, also take a base snapshot if the current chain has none, and
@@ -452,13 +452,13 @@ def keep(config: Config, member_id: str) -> str:
         return ""
     done = back_up(config.values, programs, seen.voters) if needs_base else ""
     if repository:
-        directory = directory_of(backups, cluster)
-        note = note_of(backups, cluster, config.values["config_dir"])
-        expired_before = _expired_before(config, now) if turn % _FORGET == 0 else None
+        directory = archive_directory(backups, cluster)
+        note = note_path(backups, cluster, config.values["config_dir"])
+        expired_before = _expired_before(config, now) if turn % _FORGET_INTERVAL_PERIODS == 0 else None
         with storing(repository, programs, note, metrics=config.values):
             message = store_archive(repository, directory, own, seen.ids, expired_before=expired_before)
         done = "\n".join(filter(None, (done, message)))
-        write_whole(
+        write_atomically(
             os.path.join(directory, _STORED_MARKER_PREFIX + member_id), "", 0o644
         )  # the metrics report its modification time
     return done
@@ -505,7 +505,7 @@ def main(arguments: t.Sequence[str]) -> None:
         with open(path, encoding="utf-8") as stream:
             config = Config(path, json.load(stream))
         if task == "keep":
-            done = keep(config, *more)
+            done = maintain_archive(config, *more)
             if done:
                 _print(done)
             return

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ..._core.duration import duration_text
-from ..._core.identity import Identity, own_among
+from ..._core.identity import Identity, matching_identities
 from ..snapshot.order import Age, RaftState, sort_newest_first
 
 _NEW_CLUSTER_SECONDS = 43200.0  # a cluster counts as new for at least this long
@@ -47,8 +47,8 @@ def clusters_text(found: t.Iterable[Candidate], now: float) -> str:
 def candidates(backups: t.Sequence[Candidate]) -> list[Candidate]:
     """Merge candidates that each describe one backup into one candidate for each cluster, the latest backup first."""
     joined = []
-    for owner in own_among(Identity(), [backup.identity for backup in backups]):
-        own = [backup for backup in backups if is_of(backup.identity, owner)]
+    for owner in matching_identities(Identity(), [backup.identity for backup in backups]):
+        own = [backup for backup in backups if belongs_to(backup.identity, owner)]
         newest = sort_newest_first(own, lambda each: Age(each.identity.ids, RaftState(each.revision), each.last))[0]
         joined.append(dataclasses.replace(newest, identity=owner, first=min(backup.first for backup in own)))
     return sorted(joined, key=lambda candidate: candidate.last, reverse=True)
@@ -60,16 +60,16 @@ def owner_among(cluster: Identity, backups: t.Sequence[Identity]) -> Identity | 
     If no backup matches ``cluster`` but only one cluster has backups, that cluster is returned. After all data was
     lost, names and addresses may have changed.
     """
-    owners = own_among(cluster, backups) or own_among(Identity(), backups)
+    owners = matching_identities(cluster, backups) or matching_identities(Identity(), backups)
     return owners[0] if len(owners) == 1 else None
 
 
-def is_of(backup: Identity, owner: Identity) -> bool:
+def belongs_to(backup: Identity, owner: Identity) -> bool:
     """Return whether a backup belongs to ``owner``, which is the merged identity of all backups of a cluster."""
     return backup == owner or bool(owner.is_same(backup))
 
 
-def replaced(new: Candidate, others: t.Iterable[Candidate]) -> list[Candidate]:
+def find_replaced_clusters(new: Candidate, others: t.Iterable[Candidate]) -> list[Candidate]:
     """Return the clusters in ``others`` that ``new`` has probably replaced, for example after their machines were lost.
 
     A cluster counts as replaced if its backups end before the backups of ``new`` begin, and ``new`` is young: its

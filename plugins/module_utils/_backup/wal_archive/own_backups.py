@@ -17,12 +17,12 @@ import typing as t
 from ..._core.identity import Identity, known_ids
 from ..._machine.files import verify_free
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
-from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, snapshots, space_for
+from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, required_space, snapshots
 from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
-from ..snapshot.restic import Entry, Restic, numbers_in, parse_json_output
-from .candidates import Candidate, candidates, clusters_text, is_of, owner_among, replaced
-from .pieces import directory_of
-from .stored import Kept
+from ..snapshot.restic import Entry, Restic, parse_json_output, stored_numbers
+from .candidates import Candidate, belongs_to, candidates, clusters_text, find_replaced_clusters, owner_among
+from .pieces import archive_directory
+from .stored import ClusterBackups
 from .stored_logs import StoredLog, logs_to_read, parse_log
 
 _MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
@@ -69,7 +69,7 @@ class OwnBackups(Restic):
         super().__init__(cluster, environment, program, **limits)
         self._identity = identity
         self._option = option
-        self._archive_name = directory_of("", cluster)
+        self._archive_name = archive_directory("", cluster)
         self.compared: list[Compared] = []
 
     def others(self) -> list[Candidate]:
@@ -86,7 +86,7 @@ class OwnBackups(Restic):
         """
         own, others = self._own_and_others()
         exists = self._identity.ids and self._identity != Identity(self._identity.ids)
-        if own and exists and replaced(own[0], others):
+        if own and exists and find_replaced_clusters(own[0], others):
             raise SnapshotError(
                 "This cluster is new, and has probably replaced another cluster. The repository has backups of "
                 f"{clusters_text([*own, *others], time.time())}.",
@@ -120,7 +120,7 @@ class OwnBackups(Restic):
         """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others."""
         found = self._candidates(self._latest_first())
         owner = owner_among(self._identity, [candidate.identity for candidate in found])
-        own = [candidate for candidate in found if owner is not None and is_of(candidate.identity, owner)]
+        own = [candidate for candidate in found if owner is not None and belongs_to(candidate.identity, owner)]
         return own, [candidate for candidate in found if candidate not in own]
 
     def _own_snapshots(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
@@ -133,13 +133,16 @@ class OwnBackups(Restic):
         if self._identity.ids:
             yield from filter_by_cluster(self._identity.ids, map(self._snapshot_with_ids, newest_first))
             return
-        taken = [(Kept((), (snapshot,)).identity, snapshot) for snapshot in self._snapshots_with_members(newest_first)]
+        taken = [
+            (ClusterBackups((), (snapshot,)).identity, snapshot)
+            for snapshot in self._snapshots_with_members(newest_first)
+        ]
         owner = owner_among(self._identity, [identity for identity, _snapshot in taken])
         if taken and owner is None:
             found = clusters_text(self._candidates(newest_first), time.time())
             text = f"It is not certain which backups belong to this cluster. The repository has backups of {found}."
             raise SnapshotError(text, remedy=self.remedy)
-        yield from (snapshot for identity, snapshot in taken if owner is not None and is_of(identity, owner))
+        yield from (snapshot for identity, snapshot in taken if owner is not None and belongs_to(identity, owner))
 
     def _candidates(self, newest_first: t.Sequence[Entry]) -> list[Candidate]:
         """Return one candidate for each cluster that these entries belong to.
@@ -154,7 +157,7 @@ class OwnBackups(Restic):
         chosen = [entry for entry in newest_first if entry["id"] in read or self._snapshot_from_tags(entry).ids]
         return candidates(
             [
-                Candidate(one.cluster, Kept((), (one,)).identity, one.time, one.time, one.revision)
+                Candidate(one.cluster, ClusterBackups((), (one,)).identity, one.time, one.time, one.revision)
                 for one in self._snapshots_with_members(chosen)
             ]
         )
@@ -204,14 +207,14 @@ class OwnBackups(Restic):
         for each in own:
             entry = entries[each.snapshot.path]
             found[entry["id"]] = each
-            if not numbers_in(entry) and not each.snapshot.size:  # only a description has the size
+            if not stored_numbers(entry) and not each.snapshot.size:  # only a description has the size
                 with contextlib.suppress(SnapshotError, ValueError, TypeError):  # other entries may be intact
                     found[entry["id"]] = _listed(self._read_description(entry), entry)
             compared += not is_in_future(each.snapshot.time, now)
             if compared == _MAX_DESCRIPTIONS:
                 break
         ids = {cluster_id for each in found.values() for cluster_id in each.snapshot.ids}
-        with_state = (self._snapshot_from_tags(entry) for entry in entries.values() if numbers_in(entry))
+        with_state = (self._snapshot_from_tags(entry) for entry in entries.values() if stored_numbers(entry))
         for snapshot in filter_by_cluster(ids, with_state):
             found.setdefault(snapshot.path, _listed(snapshot, entries[snapshot.path]))
         return list(found.values())
@@ -275,7 +278,7 @@ class OwnBackups(Restic):
         """
         size = parse_json_output(self._call("stats", "--json", "--no-lock", entry))["total_size"]
         os.makedirs(directory, exist_ok=True)
-        verify_free(directory, space_for(size), "a restore from the restic repository")
+        verify_free(directory, required_space(size), "a restore from the restic repository")
         self._call("restore", entry, "--target", directory, "--no-lock")
         try:
             require_plain_tree(directory)  # any host that shares the repository can have stored links
@@ -285,7 +288,7 @@ class OwnBackups(Restic):
 
 def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
     """Combine a snapshot with the raft state in its entry's tags, or else with only the snapshot's revision."""
-    numbers = numbers_in(entry)[: len(RaftState._fields)]
+    numbers = stored_numbers(entry)[: len(RaftState._fields)]
     return Listed(snapshot, RaftState(*numbers) if numbers else RaftState(snapshot.revision))
 
 

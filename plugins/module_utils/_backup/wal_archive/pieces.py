@@ -34,10 +34,10 @@ import time
 import typing as t
 import zlib
 
-from ..._core.duration import moment_text
+from ..._core.duration import time_text
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
-from ..._machine.files import list_directory, move_whole, remove_file
+from ..._machine.files import list_directory, move_atomically, remove_file
 from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, plain_name
 
 _ARCHIVE_SUFFIX = ".log"
@@ -111,17 +111,17 @@ class Content:
 # Names
 
 
-def directory_of(backups: str, cluster: str) -> str:
+def archive_directory(backups: str, cluster: str) -> str:
     """Return the directory of a cluster's WAL archive inside the backup directory ``backups``."""
     return os.path.join(backups, f"{plain_name(cluster)}{_ARCHIVE_SUFFIX}")
 
 
 def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
     """Return the directory name for a chain that begins at the time ``begun``."""
-    return f"{stamp_of(begun)}-{member_id}-{cluster_id}"
+    return f"{format_timestamp(begun)}-{member_id}-{cluster_id}"
 
 
-def stamp_of(moment: float) -> str:
+def format_timestamp(moment: float) -> str:
     """Format seconds since the epoch as the UTC timestamp of file names, such as ``20261221T143000Z``."""
     return time.strftime(_TIMESTAMP_FORMAT, time.gmtime(moment))
 
@@ -146,7 +146,7 @@ def _parse_hour(hour: str) -> int:
 
 def chains(backups: str, cluster: str) -> tuple[Chain, ...]:
     """List all chains of a cluster, ordered by their end time. A missing piece splits a chain in two."""
-    return _list_chains(directory_of(backups, cluster))
+    return _list_chains(archive_directory(backups, cluster))
 
 
 def chains_before_rename(backups: str, cluster: str, cluster_ids: t.Container[str]) -> tuple[Chain, ...]:
@@ -178,7 +178,7 @@ def replaced_pieces(backups: str, cluster: str, before: float) -> list[Piece]:
 
     More recent replaced pieces are omitted, because a restore may be reading them.
     """
-    directory = directory_of(backups, cluster)
+    directory = archive_directory(backups, cluster)
     pieces = []
     for name in filter(_CHAIN.match, list_directory(directory)):
         of_chain = _list_pieces(os.path.join(directory, name))
@@ -290,16 +290,16 @@ def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -
         if chain.is_whole or base is not None:
             since = 0.0 if base is None or chain.is_whole else base.time
             spans.append((max(since, chain.pieces[0].until), chain.pieces[-1].until))
-    return joined(spans)
+    return merge_spans(spans)
 
 
 def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     """Return a sentence that tells the user which time spans can be restored."""
-    kept = ", ".join(f"from {moment_text(since)} to {moment_text(until)}" for since, until in joined(spans))
+    kept = ", ".join(f"from {time_text(since)} to {time_text(until)}" for since, until in merge_spans(spans))
     return f"Any point in time can be restored {kept}." if kept else "There is no usable WAL archive."
 
 
-def joined(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
+def merge_spans(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
     """Merge overlapping time spans, and return the spans in order."""
     merged: list[tuple[float, float]] = []
     for since, until in sorted(spans):
@@ -340,7 +340,7 @@ def _first_kept(base: Snapshot, chain: Chain) -> int:
     return first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
 
 
-def intact(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: float) -> tuple[Chain, ...]:
+def intact_chains(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: float) -> tuple[Chain, ...]:
     """Verify the pieces that are needed to restore the time ``moment``, and return the chains without damaged pieces.
 
     A chain is split where a damaged piece is removed.
@@ -373,7 +373,7 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
 
     :raises OSError: the piece could not be written. No file is left behind.
     """
-    stamp = stamp_of(piece.until)
+    stamp = format_timestamp(piece.until)
     folder = os.path.join(chain, stamp[:_HOUR_PREFIX_LENGTH])
     os.makedirs(folder, mode=0o700, exist_ok=True)
     raft = "" if piece.raft is None else f"-{piece.raft:x}"
@@ -382,7 +382,7 @@ def write_piece(chain: str, piece: Piece, content: Content, records: bytes) -> P
     try:
         with open(handle, "wb") as stream:
             stream.write(gzip.compress(json.dumps(dataclasses.asdict(content)).encode() + b"\n" + records, 3))
-        move_whole(temporary, path)
+        move_atomically(temporary, path)
     except BaseException:
         remove_file(temporary)
         raise
@@ -433,7 +433,7 @@ def _parse_content(line: bytes) -> Content:
     return Content(**{**stored, **{name: tuple(stored[name]) for name in ("position", "applied")}, "moments": moments})
 
 
-def reached_at(pieces: t.Sequence[Piece], moment: float) -> int:
+def last_index_at(pieces: t.Sequence[Piece], moment: float) -> int:
     """Return the index of the last entry that the WAL had at the time ``moment``, or 0 if that is not known.
 
     Entries that a new leader replaced later do not count. If a clock was set back, the time may have occurred twice.
@@ -469,7 +469,7 @@ def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
         return
     before, after = (read_content(piece.path) for piece in pieces)
     if before.until < moment < after.timed_from:
-        stopped, started = moment_text(before.until), moment_text(math.ceil(after.timed_from))
+        stopped, started = time_text(before.until), time_text(math.ceil(after.timed_from))
         raise SnapshotError(
             f"The WAL was not being archived from {stopped} to {started}, so the writes in that period have no "
             "timestamps. Restore to the start or the end of that period."

@@ -24,7 +24,7 @@ from ..._data_directory.wal_record import (
     SNAPSHOT,
     STATE,
     crc32c,
-    encoded,
+    encode_message,
     fields,
     filler_frame,
     frame,
@@ -39,13 +39,13 @@ from ..._data_directory.wal_tail import (
 )
 from ..._machine.files import verify_free
 from ..._machine.owner_files import copy_stream, open_file, read_file
-from ..._machine.progress import IDLE_SERVER, PATIENCE, Progress
-from ..snapshot.binaries import Programs
+from ..._machine.progress import IDLE_SERVER_WORK_PER_SECOND, STALL_TIMEOUT_SECONDS, Progress
+from ..snapshot.binaries import Binaries
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
 from ..snapshot.server import Hash, TemporaryServer, serving
 from .pieces import Content, Piece, committed_index, read_content, read_piece
 
-PORTION = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
+PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
 _UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
 _LEADERLESS_SECONDS = 20  # a longer time would extend the shorter leases among the last entries
@@ -60,7 +60,7 @@ _POLL_SECONDS = 0.05
 
 
 def replay_archive(
-    programs: Programs, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str
+    programs: Binaries, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str
 ) -> Hash:
     """Create ``data_dir`` by replaying archived pieces on a snapshot up to ``index``. Return the hash of the result.
 
@@ -68,15 +68,15 @@ def replay_archive(
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :raises SnapshotError: a file is damaged, or etcd does not start with the data.
     """
-    begin(base, raft, data_dir)
+    create_data_dir(base, raft, data_dir)
     while True:
         reached = write_next_portion(data_dir, pieces, index)
-        with applied(programs, data_dir, reached) as server:
+        with apply_wal(programs, data_dir, reached) as server:
             if reached == index:
                 return server.hash()
 
 
-def begin(base: str, raft: Piece, data_dir: str) -> None:
+def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     """Create a data directory with the base snapshot's database and a raft snapshot, but without a WAL.
 
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
@@ -85,7 +85,7 @@ def begin(base: str, raft: Piece, data_dir: str) -> None:
     """
     database = os.path.join(data_dir, "member", "snap")
     os.makedirs(database, mode=0o700)
-    _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION)
+    _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION_BYTES)
     if base:
         copy = os.path.join(database, "db")
         with open_file(base) as source:
@@ -135,22 +135,22 @@ def write_next_portion(
                 stream.write(_wal_header(content, mark))
             stream.write(adapt(piece, content, records))
             term, checksum, size = max(term, content.term), content.position[3], size + len(records)
-            if (size >= PORTION or piece is end) and rest[following:]:
+            if (size >= PORTION_BYTES or piece is end) and rest[following:]:
                 last = committed_index(piece, rest[following:])
                 if begun + 2 < last < index:
                     break
         else:
             last = index + 1
-            empty = frame(ENTRY, encoded({1: 0, 2: term, 3: last}), checksum)
+            empty = frame(ENTRY, encode_message({1: 0, 2: term, 3: last}), checksum)
             stream.write(empty)
             checksum = number(fields(empty[8:]).get(2))
-        stream.write(frame(STATE, encoded({1: term, 2: 0, 3: last}), checksum) + bytes(8))  # zeros mark the end
+        stream.write(frame(STATE, encode_message({1: term, 2: 0, 3: last}), checksum) + bytes(8))  # zeros mark the end
     return last - 1
 
 
 @contextlib.contextmanager
-def applied(
-    programs: Programs, data_dir: str, index: int, *, alone: bool = False, **settings: t.Any
+def apply_wal(
+    programs: Binaries, data_dir: str, index: int, *, alone: bool = False, **settings: t.Any
 ) -> t.Iterator[TemporaryServer]:
     """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
@@ -172,7 +172,7 @@ def applied(
         **skips,
         **settings,
     ) as server:
-        progress = Progress(time.monotonic(), PATIENCE, IDLE_SERVER)
+        progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
         while not _has_snapshot(database, index):
             server.verify_running(progress)
             _verify_space(data_dir)
@@ -210,7 +210,7 @@ def _snapshot_record(raft: str) -> dict[int, int | bytes]:
 def _wal_header(content: Content, mark: t.Mapping[int, int | bytes]) -> bytes:
     """Build the checksum, metadata and snapshot records that start a WAL file, so that a piece's records can follow."""
     cluster_id = number(fields(bytes.fromhex(content.metadata)).get(2))
-    metadata, raft = encoded({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encoded(mark)
+    metadata, raft = encode_message({1: _UNKNOWN_MEMBER_ID, 2: cluster_id}), encode_message(mark)
     first = crc32c(metadata, content.checksum)
     return b"".join(
         (

@@ -15,7 +15,7 @@ from ..._core.identity import Identity, known_ids, peer_addresses
 from ..._data_directory.wal_tail import entries
 from ..snapshot.files import Snapshot, SnapshotError, filter_by_cluster, plain_name, snapshots
 from ..snapshot.order import Age, read_state, sort_newest_first
-from .pieces import Chain, Piece, chains_by_name, reached_at, read_piece, revisions_at
+from .pieces import Chain, Piece, chains_by_name, last_index_at, read_piece, revisions_at
 from .timeline import read_end
 
 # --- Group the backups in a directory by cluster. Clusters are distinguished by ID, whatever their names are ---
@@ -23,7 +23,7 @@ from .timeline import read_end
 _RENAME_WINDOW_SECONDS = 3600.0  # the time within which all members of a renamed cluster use the new name
 
 
-class Kept(t.NamedTuple):
+class ClusterBackups(t.NamedTuple):
     """The backups of a cluster: its WAL archive, the newest chain last, and its snapshots, the newest first.
 
     Both are ordered by the cluster's raft state and not by their timestamps, see ``snapshot.order``.
@@ -46,12 +46,12 @@ class Kept(t.NamedTuple):
         return Identity(known_ids(self.ids), peer_addresses(urls), tuple(dict.fromkeys(names)))
 
 
-def kept_of(backups: str, cluster: str, ids: t.Collection[str]) -> Kept:
+def find_cluster_backups(backups: str, cluster: str, ids: t.Collection[str]) -> ClusterBackups:
     """Return the backups in a directory of the cluster that had one of ``ids``, or of the only cluster with this name.
 
     :raises SnapshotError: ``ids`` is empty, and several clusters have this name.
     """
-    clusters = [kept for kept in kept_clusters(backups, cluster) if not ids or not set(ids).isdisjoint(kept.ids)]
+    clusters = [kept for kept in list_cluster_backups(backups, cluster) if not ids or not set(ids).isdisjoint(kept.ids)]
     if len(clusters) > 1 and not ids:
         listed = ", ".join(kept.ids[0] for kept in clusters if kept.ids)
         raise SnapshotError(f"{backups} has backups of several clusters that are called {cluster}: {listed}.")
@@ -61,7 +61,7 @@ def kept_of(backups: str, cluster: str, ids: t.Collection[str]) -> Kept:
     )
 
 
-def kept_clusters(backups: str, cluster: str) -> tuple[Kept, ...]:
+def list_cluster_backups(backups: str, cluster: str) -> tuple[ClusterBackups, ...]:
     """Return the backups in a directory for each cluster that has or had the name ``cluster``.
 
     Backups from before a rename or a restore are included. Another name that is still in use is not a previous name: it
@@ -82,7 +82,7 @@ def kept_clusters(backups: str, cluster: str) -> tuple[Kept, ...]:
 
 def _under_any_name(
     name: str, ids: t.Container[str], taken: t.Sequence[Snapshot], chains: t.Mapping[str, t.Sequence[Chain]]
-) -> Kept:
+) -> ClusterBackups:
     """Select the backups that the cluster with ``ids`` has under ``name`` and under its previous names.
 
     The result is empty if the cluster never had this name.
@@ -99,8 +99,8 @@ def _under_any_name(
     )
 
 
-def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kept:
-    """Order chains and snapshots by raft state, as ``Kept`` requires."""
+def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> ClusterBackups:
+    """Order chains and snapshots by raft state, as ``ClusterBackups`` requires."""
     newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
     if len(chains) > 1:
         ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
@@ -109,7 +109,7 @@ def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Kep
             return Age(ids.get(chain.cluster_id, (chain.cluster_id,)), read_end(chain), chain.pieces[-1].until)
 
         chains = sort_newest_first(chains, age_of)[::-1]
-    return Kept(tuple(chains), tuple(newest_first))
+    return ClusterBackups(tuple(chains), tuple(newest_first))
 
 
 # --- A member's raft state at a point in time. A restore compares the states of all members ---
@@ -128,7 +128,7 @@ class State:
     revisions: tuple[int, int] = (0, 0)
 
 
-def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
+def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
     """Return a member's state at the time ``moment`` from its chains, or a state of zeros if that is not known.
 
     Only the chain that covers this time counts, because raft indexes start again in a restored cluster.
@@ -137,7 +137,7 @@ def state_by(all_chains: t.Sequence[Chain], moment: float) -> State:
     with contextlib.suppress(SnapshotError):
         if begun:
             pieces = next((each for each in reversed(begun) if moment <= each[-1].until), begun[-1])
-            index = reached_at(pieces, moment)
+            index = last_index_at(pieces, moment)
             lowest, highest = revisions_at(pieces, index)
             highest = highest if moment <= pieces[-1].until else 0  # later entries may not be archived yet
             archived = sum(piece.until < moment for piece in pieces) + 1

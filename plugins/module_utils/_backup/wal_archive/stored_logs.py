@@ -16,10 +16,10 @@ import os
 import time
 import typing as t
 
-from ..._core.duration import epoch_of
+from ..._core.duration import parse_time
 from ..snapshot.files import SnapshotError
 from ..snapshot.order import Age, RaftState, is_in_future, sort_newest_first
-from ..snapshot.restic import Entry, Restic, numbers_in, tagged_cluster_ids
+from ..snapshot.restic import Entry, Restic, stored_numbers, tagged_cluster_ids
 from .pieces import Chain, read_content
 from .timeline import read_end
 
@@ -63,14 +63,14 @@ class StoredLog:
 
 def parse_log(entry: Entry) -> StoredLog:
     """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``."""
-    tags, numbers = entry["tags"], numbers_in(entry)
+    tags, numbers = entry["tags"], stored_numbers(entry)
     size = len(LogEnd._fields)
     return StoredLog(
         id=entry["id"],
         member=",".join(sorted(tag for tag in tags if "=" not in tag)),
         timeline=next((tag for tag in tags if tag.startswith(_TIMELINE)), ""),
         ids=tagged_cluster_ids(entry),
-        stored_at=epoch_of(entry["time"]),
+        stored_at=parse_time(entry["time"]),
         end=LogEnd(*numbers[:size]) if len(numbers) >= size else None,
     )
 

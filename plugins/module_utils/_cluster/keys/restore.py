@@ -12,13 +12,13 @@ import itertools
 import operator
 import typing as t
 
-from ..._client.client import Client, KeyPage, KeyValue, Write, next_length
-from ..._client.cluster import on_any
+from ..._client.client import Client, KeyPage, KeyValue, Write, next_page_size
+from ..._client.cluster import request_from_any
 from ..._client.key_range import KeyRange
 from ..._core.errors import InvalidInput, Rejected
 from ..._core.text import key_text, shortened
 from ..._data_directory.bolt import Database
-from ..._data_directory.revisions import KeyRevision, by_key, newest, revisions
+from ..._data_directory.revisions import KeyRevision, latest_revisions, revisions, sort_by_key
 
 # --- Read any number of keys of a cluster in order, in bounded memory ---
 
@@ -45,7 +45,7 @@ def walk(read: Read, keys: KeyRange) -> t.Iterator[KeyValue]:
             first = ends.pop()
             continue
         last = page.entries[-1].key
-        length = min(next_length(page), _MAX_PAGE_KEYS)
+        length = min(next_page_size(page), _MAX_PAGE_KEYS)
         if page.count > _MAX_COUNTED_KEYS:
             ends += _subrange_ends(ends[-1], page.entries[0].key, last)
         first = last + b"\0"
@@ -66,7 +66,7 @@ def _subrange_ends(outer: bytes, first: bytes, last: bytes) -> t.Iterator[bytes]
             return
 
 
-def at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) -> Read:
+def reader_at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) -> Read:
     """Return a function that reads pages of keys, all at the revision of the first page.
 
     If the cluster compacts that revision meanwhile, the remaining pages are read at the revision that is current then.
@@ -87,7 +87,7 @@ def at_one_revision(clients: t.Sequence[Client], *, serializable: bool = False) 
         return page
 
     def _page(keys: KeyRange, length: int) -> KeyPage:
-        return on_any(
+        return request_from_any(
             clients, lambda client: client.get_range(keys, limit=length, revision=revision, serializable=serializable)
         )
 
@@ -117,7 +117,7 @@ class Difference(t.NamedTuple):
     present: KeyValue | None
 
 
-def distinct(prefixes: t.Iterable[str]) -> list[bytes]:
+def distinct_prefixes(prefixes: t.Iterable[str]) -> list[bytes]:
     """Return the prefixes as sorted bytes, without any prefix that a shorter prefix already covers.
 
     :raises InvalidInput: a prefix is empty, and would match every key.
@@ -193,7 +193,7 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
 # A restore uses bounded memory and small transactions for any number of keys. Each key is written only if it has not
 # changed since it was compared, so an interrupted restore can be repeated.
 
-NAMED = 100  # the maximum number of key names of each kind in the result
+MAX_NAMED_KEYS = 100  # the maximum number of key names of each kind in the result
 _MAX_SHOWN_KEYS = 5  # the same in the summary text
 _TOO_LARGE_ERRORS = ("too many operations", "request is too large", "larger than max")
 
@@ -208,7 +208,7 @@ class Keys:
     def add(self, key: bytes) -> None:
         """Count a key, and record its name unless 100 names are already recorded."""
         self.count += 1
-        if len(self.names) < NAMED:
+        if len(self.names) < MAX_NAMED_KEYS:
             self.names.append(key_text(key))
 
     def __str__(self) -> str:
@@ -262,7 +262,7 @@ _TEXTS = {
 }
 
 
-def text_of(restored: Restored, *, check_mode: bool) -> str:
+def format_restored(restored: Restored, *, check_mode: bool) -> str:
     """Summarize a restore with one line for each kind of key, giving the count and the first names."""
     kinds = [(getattr(restored, name), text) for name, text in _TEXTS.items()]
     lines = [f"{keys.count:,} {text}: {keys}" for keys, text in kinds if keys.count]
@@ -308,8 +308,8 @@ class Restorer:
 
     def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
         """Compare the snapshot with the cluster, and yield a write for each key to restore or delete."""
-        stored = newest(by_key(revisions(self._database, tuple(prefixes))))
-        read = at_one_revision(self._clients)
+        stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
+        read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):
             if not self._should_skip(difference):
@@ -340,7 +340,7 @@ class Restorer:
         """
         kind = self.restored.conflicts
         try:
-            if on_any(self._clients, lambda client: client.write_if(writes)) is not None:
+            if request_from_any(self._clients, lambda client: client.write_if(writes)) is not None:
                 for write in writes:
                     self.restored.add(write)
                 return
@@ -359,5 +359,5 @@ class Restorer:
 
     def _is_written(self, write: Write) -> bool:
         """Return whether the cluster already reflects the write, as it does if only the response was lost."""
-        present = on_any(self._clients, lambda client: client.get(write.key))
+        present = request_from_any(self._clients, lambda client: client.get(write.key))
         return write.value == (None if present is None else present.value)

@@ -63,14 +63,14 @@ class KeyUsage(t.NamedTuple):
     writes: int
 
 
-def of_cluster(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
+def usage_from_api(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
     """Yield the estimated usage of each key that was read through etcd's API, which does not show the history."""
     for entry in entries:
         size = len(entry.key) + len(entry.value) + _OTHER_FIELDS_BYTES
         yield KeyUsage(entry.key, Usage(1, size, bool(entry.lease), 1), entry.version)
 
 
-def of_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
+def usage_from_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
     """Yield the usage of each key, including its history, from a database's revisions sorted by key."""
     for key, revisions in itertools.groupby(sorted_revisions, key=operator.attrgetter("key")):
         number = stored = 0
@@ -171,7 +171,7 @@ _MAX_SHOWN_KEYS = 5  # rows in the tables of the largest and the most often writ
 _NAME_COLUMNS = 60  # terminal columns for a key or prefix
 
 
-def text_of(result: t.Mapping[str, t.Any]) -> str:
+def format_usage(result: t.Mapping[str, t.Any]) -> str:
     """Format the result of the ``usage_info`` module as totals and tables for a terminal."""
     total, file = result["total"], result["database"]
     history = total.get("history")

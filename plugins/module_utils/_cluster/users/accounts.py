@@ -14,7 +14,7 @@ import contextlib
 import typing as t
 
 from ..._client.client import Client
-from ..._client.cluster import on_any
+from ..._client.cluster import request_from_any
 from ..._client.gateway import AUTHENTICATION_OFF, NO_PASSWORD, WRONG_PASSWORD
 from ..._client.key_range import KeyRange
 from ..._client.keys import connected
@@ -162,7 +162,7 @@ class Accounts:
             self._clients = sorted(self._clients, key=lambda other: other is not client)
             return answer
 
-        return on_any(self._clients, answered)
+        return request_from_any(self._clients, answered)
 
     def _change(self, call: Call) -> None:
         """Send one call, and ignore the error if its object is already added, deleted or revoked."""
@@ -219,7 +219,7 @@ def login_name(connection: Connection) -> str:
 
 
 @contextlib.contextmanager
-def accounts_of(params: t.Mapping[str, t.Any], connection: Connection, *, dry: bool) -> t.Iterator[Accounts]:
+def open_accounts(params: t.Mapping[str, t.Any], connection: Connection, *, dry: bool) -> t.Iterator[Accounts]:
     """Connect to the cluster in a module's connection options, and yield its ``Accounts``.
 
     :raises InvalidInput: an endpoint is invalid, or no endpoint is given.

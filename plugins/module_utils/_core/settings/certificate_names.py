@@ -20,7 +20,7 @@ _CA_FILE = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
 _MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_CA_FILE.pattern}")
 
 
-def is_authority(path: str) -> bool:
+def is_ca_file(path: str) -> bool:
     """Return whether a file is named like the CA files that the collection writes."""
     return _CA_FILE.fullmatch(posixpath.basename(path)) is not None
 
@@ -28,7 +28,7 @@ def is_authority(path: str) -> bool:
 def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
     """Return whether a server uses certificates that the collection manages."""
     authority = environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
-    return posixpath.dirname(authority) == posixpath.join(config_dir, TLS) and is_authority(authority)
+    return posixpath.dirname(authority) == posixpath.join(config_dir, TLS) and is_ca_file(authority)
 
 
 def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
@@ -36,4 +36,4 @@ def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
 
     The result is empty unless the directory has a CA file that the collection has named.
     """
-    return tuple(name for name in names if _MANAGED_FILE.fullmatch(name)) if any(map(is_authority, names)) else ()
+    return tuple(name for name in names if _MANAGED_FILE.fullmatch(name)) if any(map(is_ca_file, names)) else ()

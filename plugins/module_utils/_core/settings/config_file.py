@@ -14,7 +14,7 @@ import json
 import re
 import typing as t
 
-from .flags import setting_text, variable_of
+from .flags import setting_text, variable_for_flag
 
 MAX_FILE_BYTES = 256 * 1024
 # Aliases can make a small document arbitrarily large.
@@ -62,7 +62,7 @@ def parse_file(content: bytes) -> dict[str, str]:
         settings = {flag: setting_text(value) for flag, value in _flags(_load(content))}
     except RecursionError:  # deep nesting, or an alias inside its own anchor
         return {}
-    return {variable_of(_FLAGS_WITH_OTHER_NAMES.get(flag, flag)): text for flag, text in settings.items() if text}
+    return {variable_for_flag(_FLAGS_WITH_OTHER_NAMES.get(flag, flag)): text for flag, text in settings.items() if text}
 
 
 def _flags(document: t.Any) -> t.Iterator[tuple[str, t.Any]]:

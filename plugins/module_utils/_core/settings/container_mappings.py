@@ -39,7 +39,7 @@ def published_ports(container: t.Mapping[str, t.Any]) -> dict[str, tuple[str, ..
     return ports
 
 
-def labels_of(container: t.Mapping[str, t.Any]) -> t.Mapping[str, str]:
+def container_labels(container: t.Mapping[str, t.Any]) -> t.Mapping[str, str]:
     """Return the labels of an inspected container."""
     return container.get("Config", {}).get("Labels") or {}
 
@@ -51,7 +51,7 @@ def restart_policy(container: t.Mapping[str, t.Any]) -> str:
     return "" if name == "no" else f"{name}:{retries}" if retries else str(name)
 
 
-def volume_of(path: str) -> str:
+def containing_volume(path: str) -> str:
     """Return the directory of the Docker or Podman volume that contains ``path``, or an empty string.
 
     Data in a volume is at risk, because a single prune command deletes all volumes that no container uses.
@@ -60,19 +60,19 @@ def volume_of(path: str) -> str:
     return match.group() if match else ""
 
 
-def ends_with_container(path: str, container: t.Mapping[str, t.Any]) -> bool:
+def is_deleted_with_container(path: str, container: t.Mapping[str, t.Any]) -> bool:
     """Return whether ``path`` is in an anonymous volume that is deleted when the container stops (``--rm``)."""
     match = _VOLUME.match(path)
     is_anonymous = match is not None and _ANONYMOUS.match(match.group(1)) is not None
     return is_anonymous and bool(container.get("HostConfig", {}).get("AutoRemove"))
 
 
-def scheduler_of(container: t.Mapping[str, t.Any]) -> str:
+def container_scheduler(container: t.Mapping[str, t.Any]) -> str:
     """Return ``Docker Swarm`` or ``Nomad`` if that scheduler manages the container, otherwise an empty string.
 
     A scheduler starts a replacement, possibly on another machine, as soon as the container stops.
     """
-    labels = tuple(labels_of(container))
+    labels = tuple(container_labels(container))
     return next((name for prefix, name in _SCHEDULERS.items() if any(label.startswith(prefix) for label in labels)), "")
 
 
@@ -81,13 +81,13 @@ def shares_network(container: t.Mapping[str, t.Any]) -> bool:
     return str(container["HostConfig"].get("NetworkMode")).startswith("container:")
 
 
-def reaches_clients(environment: t.Mapping[str, str], published: Published) -> bool:
+def is_reachable_by_clients(environment: t.Mapping[str, str], published: Published) -> bool:
     """Return whether clients outside the container can reach the server through a published port."""
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
     return any(_published_addresses(urllib.parse.urlsplit(url.strip()), published) for url in urls)
 
 
-def seen_from_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:
+def translate_to_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:
     """Return the settings of a server in a container, with the listen URLs translated for a server on the host.
 
     The same machines can reach the translated server: it listens on the published addresses, and on loopback for ports

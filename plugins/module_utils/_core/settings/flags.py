@@ -17,7 +17,7 @@ _RELATIVE_SOCKET = re.compile(r"\bunixs?://(?!/)")
 _LOG_STREAMS = ("", "default", "stderr", "stdout", "systemd/journal")
 
 
-def variable_of(flag: str) -> str:
+def variable_for_flag(flag: str) -> str:
     """Return the name of the environment variable for a flag."""
     return "ETCD_" + flag.upper().replace("-", "_")
 
@@ -36,7 +36,7 @@ def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
         name, equals, value = word.lstrip("-").partition("=")
         if not equals:
             value = remaining.pop(0) if remaining and not remaining[0].startswith("-") else "true"
-        variables[variable_of(name)] = value
+        variables[variable_for_flag(name)] = value
     return variables
 
 

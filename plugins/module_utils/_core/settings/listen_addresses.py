@@ -10,7 +10,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ..address import ip_of, is_loopback, meet
+from ..address import addresses_overlap, is_loopback, parse_ip
 from ..model import Listener
 
 _PUBLISHED = re.compile(r"--publish=(\S+):(\d+):\d+")
@@ -32,7 +32,7 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
     return tuple(addresses)
 
 
-def settings_with(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
+def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
     """Return the names of the settings, such as ``listen-metrics-urls``, whose host or port equals ``text``."""
     return tuple(
         name[len("ETCD_") :].lower().replace("_", "-")
@@ -47,7 +47,7 @@ def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[
     ``assigned`` are the host's addresses. If they are unknown, ``assigned`` and the result are empty.
     """
     specific = [
-        str(ip) for ip in (ip_of(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified
+        str(ip) for ip in (parse_ip(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified
     ]
     return tuple(dict.fromkeys(ip for ip in specific if assigned and not is_loopback(ip) and ip not in assigned))
 
@@ -65,7 +65,7 @@ def port_conflicts(
     conflicts = {}
     for host, port in addresses:
         for other in others:
-            if port == other.port and meet(host, other.address):
+            if port == other.port and addresses_overlap(host, other.address):
                 process = f"process {other.pid} ({', '.join(filter(None, (other.program, other.unit)))})"
                 conflicts[port] = f"port {port} is in use by {process if other.pid else 'another process'}"
     return tuple(conflicts.values())

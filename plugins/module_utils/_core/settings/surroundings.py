@@ -79,7 +79,7 @@ def directives(unit: str) -> dict[str, list[str]]:
     return values
 
 
-def of_unit(unit: str) -> dict[str, list[str]]:
+def unit_directives(unit: str) -> dict[str, list[str]]:
     """Return the directives of a unit that do more than run etcd, such as limits, dependencies and hooks.
 
     Commands are returned without their arguments, which may contain secrets.
@@ -122,7 +122,7 @@ def _without_env(words: list[str]) -> list[str]:
     return words[1:] if is_lookup else words
 
 
-def of_container(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
+def container_directives(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
     """Return the CPU, memory and OOM limits of an inspected container as systemd directives."""
     host = container.get("HostConfig", {})
     limits = {
@@ -134,7 +134,9 @@ def of_container(container: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
     return {name: [str(value)] for name, value in limits.items() if value}
 
 
-def of_process(environment: t.Mapping[str, str], outputs: t.Sequence[str], processors: int) -> dict[str, list[str]]:
+def process_directives(
+    environment: t.Mapping[str, str], outputs: t.Sequence[str], processors: int
+) -> dict[str, list[str]]:
     """Return the Go runtime variables and the log files of a process as systemd directives.
 
     :param outputs: the paths that standard output and standard error are connected to.
@@ -156,7 +158,7 @@ def of_process(environment: t.Mapping[str, str], outputs: t.Sequence[str], proce
     }
 
 
-def without(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]:
+def lost_directives(before: Directives, after: Directives) -> dict[str, tuple[str, ...]]:
     """Return the values of each directive that ``before`` has and ``after`` lacks.
 
     A single-valued directive that ``after`` sets to another value is included only if the new value is a lower limit.

@@ -106,7 +106,7 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
-        words = words_of(value)
+        words = split_words(value)
         if directive == "Environment":
             names = [word.partition("=")[0] for word in words if word.startswith(_MANAGED_PREFIXES)]
             found += [name for name in names if name not in UNMANAGED_VARIABLES]
@@ -122,7 +122,7 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
     return tuple(dict.fromkeys(found))
 
 
-def words_of(value: str) -> list[str]:
+def split_words(value: str) -> list[str]:
     """Split the value of a directive into words as a shell does, or at whitespace if a quote is not closed."""
     try:
         return shlex.split(value)
@@ -130,7 +130,7 @@ def words_of(value: str) -> list[str]:
         return value.split()
 
 
-def on_host(unit: str, path: str) -> str:
+def path_on_host(unit: str, path: str) -> str:
     """Translate a path in the unit's container to the path on the host. Return a path outside all volumes unchanged."""
     for outside, inside in _VOLUME.findall(unit):
         if path == inside:

@@ -21,7 +21,7 @@ import typing as t
 import zipfile
 import zlib
 
-from ..._machine.files import list_directory, remove_file, write_whole
+from ..._machine.files import list_directory, remove_file, write_atomically
 from ..._machine.locks import directory_lock
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory
@@ -112,7 +112,7 @@ class HostTool:
                 if name.startswith(f".{FILE_NAME}."):  # left by a killed run
                     remove_file(os.path.join(self.directory, name))
             if self._archive and not self.is_current():
-                write_whole(self.path, self._archive, 0o644)
+                write_atomically(self.path, self._archive, 0o644)
 
 
 def stable_interpreter_path(python: str) -> str:

@@ -23,7 +23,7 @@ import shlex
 import sys
 import typing as t
 
-from ..._machine.files import read_text, write_whole
+from ..._machine.files import read_text, write_atomically
 from ..._machine.trust import find_untrusted, reclaim_directory
 from .installer import HostTool, is_stable_interpreter, stable_interpreter_path
 
@@ -53,7 +53,7 @@ class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
-        self.link = os.path.join(os.path.dirname(LINK), name_of(service))
+        self.link = os.path.join(os.path.dirname(LINK), drain_command_name(service))
         self.path = os.path.join(config_dir, COMMAND)
         self._config_dir = config_dir
         self._options_path = os.path.join(config_dir, OPTIONS)
@@ -104,8 +104,8 @@ class DrainCommand:
         service_user = self._options.get("owner", "")
         reclaim_directory(self._config_dir, service_user)
         self._tool.install(service_user)
-        write_whole(self._options_path, json.dumps(self._options), 0o600)
-        write_whole(self.path, self._render(stable_interpreter_path(sys.executable)), 0o755)
+        write_atomically(self._options_path, json.dumps(self._options), 0o600)
+        write_atomically(self.path, self._render(stable_interpreter_path(sys.executable)), 0o755)
         if not os.path.lexists(self.link):
             os.makedirs(os.path.dirname(self.link), exist_ok=True)
             os.symlink(self.path, self.link)
@@ -117,7 +117,7 @@ class DrainCommand:
         return [*([self.link] if is_own else []), self.path, self._options_path]
 
 
-def name_of(service: str) -> str:
+def drain_command_name(service: str) -> str:
     """Return the name of an instance's drain command on the PATH: ``etcd-away`` or ``etcd-away-SERVICE``."""
     return os.path.basename(LINK) + ("" if service == "etcd" else f"-{service}")
 

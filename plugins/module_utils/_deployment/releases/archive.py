@@ -19,7 +19,7 @@ import typing as t
 import zlib
 
 from ..._core.errors import ReleaseError
-from ..._machine.files import existing_directory, held, sync
+from ..._machine.files import file_lock, nearest_existing_directory, sync
 
 # --- Directories that appear complete or not at all, even if a run is killed ---
 
@@ -60,7 +60,7 @@ def remove_stale(dest: str) -> None:
     """Remove temporary directories of interrupted runs, unless another run is active or permission is missing."""
     with contextlib.suppress(OSError):
         if stale_directories(dest):
-            with held(lock_path(dest), limit=0):
+            with file_lock(lock_path(dest), limit=0):
                 remove_all(stale_directories(dest))
 
 
@@ -104,11 +104,11 @@ class DiskSpace(t.NamedTuple):
 
 def disk_space(path: str, *, needed: int) -> DiskSpace:
     """Return the free space in the file system of ``path``, which need not exist yet, along with ``needed``."""
-    path = existing_directory(path)
+    path = nearest_existing_directory(path)
     return DiskSpace(path, shutil.disk_usage(path).free, needed)
 
 
-def is_full(problem: str) -> bool:
+def reports_full_disk(problem: str) -> bool:
     """Return whether an error message reports a full file system or an exceeded quota."""
     return _DISK_FULL.search(problem) is not None
 

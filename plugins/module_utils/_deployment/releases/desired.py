@@ -14,7 +14,7 @@ import re
 import typing as t
 import urllib.parse
 
-from ..._core.address import http_parts, password_of, shown
+from ..._core.address import http_parts, url_password, without_credentials
 from ..._core.errors import InvalidInput, QuorumError
 from ..._core.version import Version
 from .archive import SHA256
@@ -79,27 +79,27 @@ class DesiredRelease:
     runs_here: bool = True
 
 
-def programs(version: Version) -> tuple[str, ...]:
+def binary_names(version: Version) -> tuple[str, ...]:
     """Return the names of the binaries in a release. ``etcdutl`` was added in 3.5."""
     return ("etcd", "etcdctl", "etcdutl") if version >= Version(3, 5, 0) else ("etcd", "etcdctl")
 
 
-def arch_of(machine: str) -> str:
+def upstream_arch(machine: str) -> str:
     """Convert an architecture name from ``uname -m`` to upstream's name, such as ``x86_64`` to ``amd64``."""
     return _ARCHES.get(machine, machine)
 
 
-def top_of(version: Version, arch: str) -> str:
+def archive_base_name(version: Version, arch: str) -> str:
     """Return ``etcd-vVERSION-linux-ARCH``, the base name of a release's archive and of its top directory."""
     return f"etcd-v{version}-linux-{arch}"
 
 
-def passwords(sources: t.Iterable[str]) -> set[str]:
+def password_masks(sources: t.Iterable[str]) -> set[str]:
     """Return the strings to mask in any output, so that the passwords in the sources' URLs stay secret.
 
     Each string has the form ``:PASSWORD@``, so that the same word is not masked elsewhere, for example in a path.
     """
-    parts = map(password_of, sources)
+    parts = map(url_password, sources)
     return {f":{word}@" for password in parts if password for word in (password, urllib.parse.unquote(password))}
 
 
@@ -129,7 +129,7 @@ def desired_release(
     if not sources:
         errors.append("sources: is empty.")
     errors.extend(
-        f"sources: {shown(source)!r} is neither go nor an http, https, file or {SCHEME} URL."
+        f"sources: {without_credentials(source)!r} is neither go nor an http, https, file or {SCHEME} URL."
         for source in sources
         if source != GO and not _is_url(source)
     )
@@ -139,7 +139,7 @@ def desired_release(
     errors.extend(wrong)
     if errors or parsed is None:
         raise InvalidInput(" ".join(errors), remedy="See the module's documentation for valid values.")
-    native = arch_of(machine)
+    native = upstream_arch(machine)
     return DesiredRelease(
         version=parsed,
         arch=arch or native,

@@ -22,7 +22,7 @@ from ansible.module_utils.urls import ConnectionError as UrlsError
 from ansible.module_utils.urls import open_url
 
 from ..._core.errors import ReleaseError
-from ..._machine.waiting import within
+from ..._machine.waiting import call_with_timeout
 from ..._module_support.argspec import check_timeout
 
 _CHUNK_BYTES = 1 << 16
@@ -98,7 +98,7 @@ class UrlFetcher:
         if parts.scheme == "file":
             return _open_file(urllib.parse.unquote(parts.path))
         # Name resolution has no timeout, and a name may have many addresses, so the whole call is limited.
-        answer = within(self._timeout, lambda: self._follow_redirects(url, headers))
+        answer = call_with_timeout(self._timeout, lambda: self._follow_redirects(url, headers))
         length = answer.headers.get("Content-Length")
         return answer, int(length) if length and length.isdigit() else None
 

@@ -23,12 +23,12 @@ import typing as t
 import urllib.parse
 import zipfile
 
-from ..._core.address import shown
+from ..._core.address import without_credentials
 from ..._core.errors import ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
 from .archive import EXECUTABLE_MODE
-from .desired import GO, arch_of
+from .desired import GO, upstream_arch
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
@@ -162,7 +162,7 @@ class GoBuilder:
             if word and word != "direct":
                 urls.append(word)
         if not urls:
-            entries = ",".join(shown(entry.strip()) for entry in setting.split(","))
+            entries = ",".join(without_credentials(entry.strip()) for entry in setting.split(","))
             raise ReleaseError(f"GOPROXY={entries} contains no module proxy")
         return urls
 
@@ -179,13 +179,13 @@ class GoBuilder:
                 url = f"{proxy}/{PACKAGES['etcd']}/@v/v{version}.mod"
                 text = self.fetcher.read(url, limit=_MAX_GO_MOD_BYTES).decode("utf-8", "replace")
             except ReleaseError as error:
-                reasons.append(f"{shown(proxy)} {error.message}")
+                reasons.append(f"{without_credentials(proxy)} {error.message}")
                 continue
             line = _GO_LINE.search(text)
             if line is not None:
                 # Before 1.21, the go line was not a requirement.
                 return proxies[number:], max(_parse_go_version(line), _FIRST_SELF_UPGRADING_GO)
-            reasons.append(f"{shown(proxy)} did not return a go.mod")
+            reasons.append(f"{without_credentials(proxy)} did not return a go.mod")
         raise ReleaseError(f"no module proxy provides etcd {version}: {', '.join(reasons)}")
 
     def _choose_go(self, installed: _Go | None, needs: Version, proxies: list[str], workdir: str) -> _Go:
@@ -197,12 +197,16 @@ class GoBuilder:
         if installed is not None and installed.version >= needs:
             return installed
         switches = installed is not None and installed.version >= _FIRST_SELF_UPGRADING_GO
-        if installed is not None and switches and (needs > TOOLCHAIN or arch_of(self.machine) not in TOOLCHAIN_HASHES):
+        if (
+            installed is not None
+            and switches
+            and (needs > TOOLCHAIN or upstream_arch(self.machine) not in TOOLCHAIN_HASHES)
+        ):
             return installed
-        if arch_of(self.machine) not in TOOLCHAIN_HASHES:
+        if upstream_arch(self.machine) not in TOOLCHAIN_HASHES:
             problem = f"Go {installed.version} is too old" if installed else "Go is not installed"
             raise ReleaseError(
-                f"{problem}, and none can be downloaded for linux-{arch_of(self.machine)}; install Go 1.21 or newer"
+                f"{problem}, and none can be downloaded for linux-{upstream_arch(self.machine)}; install Go 1.21 or newer"
             )
         try:
             return _Go(self._fetch_toolchain(proxies, workdir), TOOLCHAIN)
@@ -213,7 +217,7 @@ class GoBuilder:
 
     def _fetch_toolchain(self, proxies: list[str], workdir: str) -> str:
         """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary."""
-        name = f"v0.0.1-go{TOOLCHAIN}.linux-{arch_of(self.machine)}"
+        name = f"v0.0.1-go{TOOLCHAIN}.linux-{upstream_arch(self.machine)}"
         root = os.path.join(workdir, "toolchain")
         cached = os.path.join(self.cache, GO, f"{name}.zip") if self.cache else ""
         if cached and os.path.isfile(cached):
@@ -228,7 +232,7 @@ class GoBuilder:
                 self.fetcher.save(f"{proxy}/golang.org/toolchain/@v/{name}.zip", archive, limit=_MAX_TOOLCHAIN_BYTES)
                 path = self._unpack_toolchain(archive, root, name)
             except ReleaseError as error:
-                reasons.append(f"{shown(proxy)} {error.message}")
+                reasons.append(f"{without_credentials(proxy)} {error.message}")
                 shutil.rmtree(root, ignore_errors=True)
                 continue
             if cached:
@@ -239,8 +243,10 @@ class GoBuilder:
     def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
         """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary."""
         got = unpack_module(archive, root, f"golang.org/toolchain@{name}/")
-        if got != TOOLCHAIN_HASHES[arch_of(self.machine)]:
-            raise ReleaseError(f"{name}.zip has the hash {got}, expected {TOOLCHAIN_HASHES[arch_of(self.machine)]}")
+        if got != TOOLCHAIN_HASHES[upstream_arch(self.machine)]:
+            raise ReleaseError(
+                f"{name}.zip has the hash {got}, expected {TOOLCHAIN_HASHES[upstream_arch(self.machine)]}"
+            )
         _make_usable(root)
         return os.path.join(root, "bin", "go")
 

@@ -19,9 +19,9 @@ import urllib.parse
 
 from ..._core.errors import InvalidInput, ReleaseError, ServiceError
 from ..._core.image_name import ImageName
-from ..._machine.files import changing, read_text, write_whole
+from ..._machine.files import read_text, reporting_os_errors, write_atomically
 from ..containers import Engine
-from .archive import disk_space, is_full
+from .archive import disk_space, reports_full_disk
 from .desired import SCHEME, Attempt, OnController, is_on_controller
 
 if t.TYPE_CHECKING:
@@ -206,7 +206,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
     reasons = "; ".join(f"{attempt.source} {attempt.reason}" for attempt in attempts)
     message = f"No source provided the image {desired.name}: {reasons}."
     remedy = "Fix one of these sources, or set another source in etcd_image_sources."
-    if is_full(reasons):
+    if reports_full_disk(reasons):
         message = f"A disk is full: {disk_space(engine.storage() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"
         remedy = f"Free disk space, for example with `{engine.name} image prune`."
     raise ReleaseError(message, remedy=remedy, attempts=[attempt._asdict() for attempt in attempts])
@@ -339,13 +339,13 @@ def install_registry_ca(registry: str, ca: str, directory: str) -> None:
             remedy="Set the registry's ca to a certificate in PEM format, or to the path of a file on the host.",
         ) from error
     if read_text(path) != text:
-        with changing(path, "written", ReleaseError):
+        with reporting_os_errors(path, "written", ReleaseError):
             os.makedirs(os.path.dirname(path), mode=0o755, exist_ok=True)
-            write_whole(path, text, 0o644)
+            write_atomically(path, text, 0o644)
 
 
 def _extract_reason(text: str) -> str:
     """Return the line of an engine's output about a full disk, or else the last line, without its error prefix."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    last = next(filter(is_full, lines), lines[-1] if lines else "no reason given")
+    last = next(filter(reports_full_disk, lines), lines[-1] if lines else "no reason given")
     return re.sub(r"^(Error: |Error response from daemon: )+", "", last).rstrip(".,")

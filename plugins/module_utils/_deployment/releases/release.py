@@ -20,21 +20,21 @@ import typing as t
 from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand, size_text
 from ..._core.version import Version
-from ..._machine.files import held, read_bytes, write_whole
+from ..._machine.files import file_lock, read_bytes, write_atomically
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, is_changeable, reclaim_directory
 from .archive import (
     disk_space,
     file_sha256,
-    is_full,
     lock_path,
     publish,
     remove_all,
     remove_stale,
+    reports_full_disk,
     scratch_directory,
     stale_directories,
 )
-from .desired import GO, Attempt, DesiredRelease, programs
+from .desired import GO, Attempt, DesiredRelease, binary_names
 from .sources import Builder, SourceSearch, StagedRelease
 
 if t.TYPE_CHECKING:
@@ -77,7 +77,7 @@ class InstallResult:
     warnings: tuple[str, ...] = ()
 
 
-def present(dest: str) -> Release | None:
+def installed_release(dest: str) -> Release | None:
     """Return the release in ``dest``, or ``None`` if it is missing, untrusted or does not match its manifest.
 
     The checksums of all binaries are verified, which takes 0.1 s for the 60 MB of etcd 3.6.
@@ -87,7 +87,7 @@ def present(dest: str) -> Release | None:
             return None  # a user who can change a binary can also change its checksum in the manifest
         release = Release(**json.loads(read_bytes(os.path.join(dest, MANIFEST))))
         version = Version.parse(release.version)
-        if any(name not in release.files for name in programs(version)):
+        if any(name not in release.files for name in binary_names(version)):
             return None
         for name, checksum in release.files.items():
             path = os.path.join(dest, os.path.basename(name))
@@ -118,7 +118,7 @@ def ensure(
     :raises OnController: the next source is on the controller.
     :raises Refused: ``dest`` contains something other than a release, or another user can change its parent.
     """
-    before = present(desired.dest)
+    before = installed_release(desired.dest)
     if _is_desired(before, desired):
         if not check_mode:
             remove_stale(desired.dest)
@@ -134,8 +134,8 @@ def ensure(
         return InstallResult(True, before, None, attempts, (*warnings, *search.warnings))
     try:
         _make_trusted_parent(desired.dest, service_user)
-        with held(lock_path(desired.dest)):
-            before = present(desired.dest)
+        with file_lock(lock_path(desired.dest)):
+            before = installed_release(desired.dest)
             if _is_desired(before, desired):
                 return InstallResult(changed=False, before=before, after=before)
             _refuse_other_files(desired.dest)
@@ -144,7 +144,7 @@ def ensure(
                 return _install(search.stage(scratch), desired, before, os.path.join(scratch, "previous"))
     except (ReleaseError, OSError) as error:
         failure = error if isinstance(error, ReleaseError) else _write_error(error, desired, parent)
-        if is_full(failure.message):
+        if reports_full_disk(failure.message):
             raise ReleaseError(
                 f"A disk is full: {disk_space(parent, needed=needed)}. {failure.message}",
                 remedy="Free disk space, or choose a dest (etcd_release_dir or proxy_release_dir) on another file "
@@ -166,7 +166,7 @@ def _make_trusted_parent(dest: str, service_user: str) -> None:
     protect()  # another user may have created the directory first
 
 
-def how_far(desired: DesiredRelease) -> str:
+def describe_progress(desired: DesiredRelease) -> str:
     """Return a progress message with the amount of data that a running installation has fetched and built so far."""
     size = 0
     with contextlib.suppress(OSError):  # the installation renames and removes files meanwhile
@@ -181,7 +181,7 @@ def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | N
     source = staged.attempts[-1].source
     after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
     manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
-    write_whole(os.path.join(staged.path, MANIFEST), f"{manifest}\n", 0o644)
+    write_atomically(os.path.join(staged.path, MANIFEST), f"{manifest}\n", 0o644)
     publish(staged.path, desired.dest, previous)
     return InstallResult(True, before, after, staged.attempts, staged.warnings)
 

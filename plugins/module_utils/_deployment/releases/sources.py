@@ -15,14 +15,14 @@ import tempfile
 import typing as t
 import urllib.parse
 
-from ..._core.address import shown
+from ..._core.address import without_credentials
 from ..._core.errors import ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
-from ..._machine.files import move_whole, read_text, write_whole
+from ..._machine.files import move_atomically, read_text, write_atomically
 from ..._machine.service_user import make_public_directory
 from .archive import EXECUTABLE_MODE, SHA256, file_sha256, pack, unpack, verify
-from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, is_on_controller, programs, top_of
+from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, archive_base_name, binary_names, is_on_controller
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
@@ -76,8 +76,8 @@ class SourceSearch:
         self._fetcher = fetcher
         self._run = run
         self._builder = builder
-        self._top = top_of(desired.version, desired.arch)
-        self._names = programs(desired.version)
+        self._top = archive_base_name(desired.version, desired.arch)
+        self._names = binary_names(desired.version)
         self._warnings: list[str] = []
 
     def stage(self, scratch: str) -> StagedRelease:
@@ -138,7 +138,7 @@ class SourceSearch:
             if source == GO:
                 yield GO, self._from_go
             else:
-                yield shown(source), functools.partial(self._from_url, source)
+                yield without_credentials(source), functools.partial(self._from_url, source)
 
     def _from_cache(self, workdir: str) -> _Fetched:
         """Verify a cached archive, downloaded or built, and unpack it into ``workdir`` unless that is empty."""
@@ -294,9 +294,9 @@ class SourceSearch:
                 copy = os.path.join(temporary, name)
                 shutil.copyfile(archive, copy)
                 os.chmod(copy, 0o644)
-                move_whole(copy, os.path.join(folder, name))
+                move_atomically(copy, os.path.join(folder, name))
             sums = os.path.join(folder, SUMS)
             lines = [line for line in read_text(sums).splitlines() if not line.endswith(f" {name}")]
-            write_whole(sums, "".join(f"{line}\n" for line in sorted([*lines, f"{checksum}  {name}"])), 0o644)
+            write_atomically(sums, "".join(f"{line}\n" for line in sorted([*lines, f"{checksum}  {name}"])), 0o644)
         except OSError as error:
             self._warnings.append(f"{name} could not be cached in {directory}: {error.strerror or error}.")

@@ -11,17 +11,17 @@ import typing as t
 
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
-from ..._deployment.stateless import Outcome, World, remove, run
+from ..._deployment.stateless import Outcome, ServiceContext, remove, run
 from ..._machine.files import read_text
 from .dnsmasq import refuse_lost_members, verify_text, write_or_remove
 
-PROGRAM = "/usr/sbin/dnsmasq"
+EXECUTABLE = "/usr/sbin/dnsmasq"
 
 
 class Dedicated:
     """A dedicated dnsmasq. ``world`` gives access to its service, and ``path`` is its configuration file."""
 
-    def __init__(self, world: World, execute: RunCommand, path: str) -> None:
+    def __init__(self, world: ServiceContext, execute: RunCommand, path: str) -> None:
         self._world = world
         self._execute = execute
         self._path = path
@@ -46,14 +46,14 @@ class Dedicated:
         # A killed run leaves the last working configuration in the saved file.
         served = read_text(self._previous) or previous
         if not self._world.dry:
-            if not os.access(PROGRAM, os.X_OK):
+            if not os.access(EXECUTABLE, os.X_OK):
                 raise InvalidInput(
                     "dnsmasq is not installed on this host.",
                     remedy="Install the package dnsmasq-base (Debian) or dnsmasq (Red Hat).",
                     missing="dnsmasq",
                 )
             if config != previous:
-                verify_text(self._execute, self._path, config, [(PROGRAM, self._world.service.name)])
+                verify_text(self._execute, self._path, config, [(EXECUTABLE, self._world.service.name)])
             accepted()
             if config != previous:
                 write_or_remove(self._previous, served)

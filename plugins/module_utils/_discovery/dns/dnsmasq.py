@@ -17,13 +17,13 @@ import threading
 import time
 import typing as t
 
-from ..._core.address import ip_of
+from ..._core.address import parse_ip
 from ..._core.errors import QuorumError, Refused, ServiceError
 from ..._core.model import ObservedService, RunCommand
 from ..._core.settings.unit import is_stateless_unit
 from ..._deployment.systemd import SystemdService
 from ..._machine import process as _process
-from ..._machine.files import changing, read_text, write_whole
+from ..._machine.files import read_text, reporting_os_errors, write_atomically
 from ..._machine.locks import directory_lock
 from ..._machine.waiting import Waiting
 
@@ -33,7 +33,7 @@ from ..._machine.waiting import Waiting
 # not exist for the client. Therefore, queries that arrive during the restart wait until the server can answer them.
 
 # How long a query is held. The C library gives up after five seconds.
-_QUERY_LIMIT = 4.0
+_QUERY_TIMEOUT_SECONDS = 4.0
 _PAUSE_SECONDS = 0.01
 # The time that the server has to answer the queries that it has already received.
 _IN_FLIGHT_SECONDS = 0.1
@@ -54,12 +54,12 @@ class DnsService(SystemdService):
 
     def restart(self) -> None:
         """Restart the service, and hold the UDP queries that arrive meanwhile until it can answer them."""
-        with queries_wait(self._addresses(), self._port):
+        with hold_queries(self._addresses(), self._port):
             super().restart()
 
 
 @contextlib.contextmanager
-def queries_wait(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
+def hold_queries(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
     """Hold the UDP queries to a DNS server while the block restarts it, and forward them over TCP once it is back.
 
     This binds a second socket to each address. The newest socket at an address receives the packets: first the socket
@@ -112,7 +112,7 @@ def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, r
             if restarted.is_set():
                 return
         else:
-            pool.submit(_forward_query, sock, query, client, time.monotonic() + _QUERY_LIMIT)
+            pool.submit(_forward_query, sock, query, client, time.monotonic() + _QUERY_TIMEOUT_SECONDS)
             remaining -= restarted.is_set()
 
 
@@ -131,7 +131,9 @@ def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: f
 
 def _ask(server: tuple[str, int], query: bytes) -> bytes:
     """Send a DNS query over TCP, and return the answer, or empty bytes if the server closes the connection early."""
-    with socket.create_connection(server, timeout=_QUERY_LIMIT) as connection, connection.makefile("rb") as stream:
+    with socket.create_connection(server, timeout=_QUERY_TIMEOUT_SECONDS) as connection, connection.makefile(
+        "rb"
+    ) as stream:
         connection.sendall(len(query).to_bytes(2, "big") + query)
         size = int.from_bytes(stream.read(2), "big")
         answer = stream.read(size)
@@ -290,7 +292,7 @@ class Dnsmasq:
     def _servers(self, holders: t.Sequence[PortHolder]) -> list[Server]:
         """Return the running dnsmasq processes that are the main process of a systemd service."""
         servers = []
-        for pid in _process.every(root=self._proc):
+        for pid in _process.all_pids(root=self._proc):
             program = _executable(pid, self._proc)
             unit = _unit(pid, self._proc) if os.path.basename(program) == "dnsmasq" else ""
             # a dnsmasq of libvirt or NetworkManager is not the main process of its service
@@ -323,11 +325,11 @@ class Dnsmasq:
 
     def _holders(self) -> list[PortHolder]:
         """Return the processes that listen on the DNS port over TCP or UDP."""
-        served = _process.sockets_of("tcp", "udp", root=self._proc)
+        served = _process.listening_sockets("tcp", "udp", root=self._proc)
         sockets = {link: address for link, (address, port) in served.items() if port == self._port}
         holders = []
-        for pid in _process.every(root=self._proc) if sockets else ():
-            addresses = {sockets[link] for link in _process.files(pid, root=self._proc) if link in sockets}
+        for pid in _process.all_pids(root=self._proc) if sockets else ():
+            addresses = {sockets[link] for link in _process.open_files(pid, root=self._proc) if link in sockets}
             if addresses:
                 program = os.path.basename(_executable(pid, self._proc))
                 holders.append(PortHolder(pid, program, _unit(pid, self._proc), tuple(sorted(addresses))))
@@ -386,8 +388,8 @@ class Dnsmasq:
         """
         kept = _previous(path)
         previous = read_text(kept if _is_pending(path) else path)
-        with changing(kept, "written"):
-            write_whole(kept, previous, 0o644)
+        with reporting_os_errors(kept, "written"):
+            write_atomically(kept, previous, 0o644)
         restarted: list[Server] = []
         try:
             if text:
@@ -472,8 +474,8 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
     :raises ServiceError: one of the executables rejects the configuration.
     """
     unread = _hidden(path, "new")
-    with changing(unread, "written"):
-        write_whole(unread, text, 0o644)
+    with reporting_os_errors(unread, "written"):
+        write_atomically(unread, text, 0o644)
     try:
         for program, service in readers:
             verify_configuration(run, (program, f"--conf-file={unread}"), service, text)
@@ -533,7 +535,7 @@ def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> 
     dnsmasq listens on 127.0.0.1, ::1 and ``listen``, or on all addresses if ``listen`` is empty. Other loopback
     addresses, such as the addresses of systemd-resolved, do not conflict.
     """
-    needed = [ip_of(address) for address in ("127.0.0.1", "::1", *listen)]
+    needed = [parse_ip(address) for address in ("127.0.0.1", "::1", *listen)]
     for address in addresses:
         ip = ipaddress.ip_address(address)
         if ip.is_unspecified or ip in needed or not (listen or ip.is_loopback):
@@ -572,8 +574,8 @@ def write_or_remove(path: str, text: str) -> None:
     """Write the file, or remove it if ``text`` is empty."""
     if text == read_text(path):
         return
-    with changing(path, "written" if text else "removed"):
+    with reporting_os_errors(path, "written" if text else "removed"):
         if text:
-            write_whole(path, text, 0o644)
+            write_atomically(path, text, 0o644)
         else:
             os.unlink(path)

@@ -12,7 +12,7 @@ import re
 import stat
 import typing as t
 
-from ..._machine.files import changing, write_mounted
+from ..._machine.files import reporting_os_errors, write_mounted
 
 _MODE = 0o644
 
@@ -38,7 +38,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
     after = with_block(before, name, lines)
     if after != before and not check_mode:
         mode = stat.S_IMODE(os.stat(path).st_mode) if os.path.exists(path) else _MODE
-        with changing(path, "written"):
+        with reporting_os_errors(path, "written"):
             write_mounted(path, after, mode, errors="surrogateescape")
     return _displayable(before), _displayable(after)
 
@@ -46,7 +46,7 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
 def _read(path: str) -> str:
     """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing."""
     options: dict[str, t.Any] = {"encoding": "utf-8", "errors": "surrogateescape", "newline": ""}
-    with changing(path, "read"), contextlib.suppress(FileNotFoundError), open(path, **options) as file:
+    with reporting_os_errors(path, "read"), contextlib.suppress(FileNotFoundError), open(path, **options) as file:
         return str(file.read())
     return ""
 

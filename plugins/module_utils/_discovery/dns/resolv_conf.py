@@ -14,12 +14,19 @@ import re
 import shutil
 import typing as t
 
-from ..._core.address import ip_of
+from ..._core.address import parse_ip
 from ..._core.errors import InvalidInput, QuorumError, Refused
 from ..._core.model import RunCommand
-from ..._machine.files import changing, read_bytes, read_text, write_mounted, write_over, write_whole
+from ..._machine.files import (
+    overwrite_in_place,
+    read_bytes,
+    read_text,
+    reporting_os_errors,
+    write_atomically,
+    write_mounted,
+)
 from ..._machine.locks import directory_lock
-from ..._machine.process import every
+from ..._machine.process import all_pids
 from .resolv_conf_text import (
     FIRST_MARK,
     FIRST_NO_PREVIOUS,
@@ -340,24 +347,24 @@ class ResolvConf:
         """
         saved = self._saved_path()
         if saved != self._previous:
-            with changing(FIRST_PREVIOUS, "renamed"):
+            with reporting_os_errors(FIRST_PREVIOUS, "renamed"):
                 os.replace(saved, self._previous)
-        with changing(UNFINISHED, "written"):
-            write_whole(self._unfinished, state.verified, 0o644)
+        with reporting_os_errors(UNFINISHED, "written"):
+            write_atomically(self._unfinished, state.verified, 0o644)
 
     def _save_previous(self) -> None:
         """Save the current, unmanaged file or link as the previous file. If there is none, save a placeholder."""
         self._remove(PREVIOUS)
-        with changing(PREVIOUS, "written"):
+        with reporting_os_errors(PREVIOUS, "written"):
             if os.path.lexists(self._path):
                 shutil.copy2(self._path, self._previous, follow_symlinks=False)
             else:
-                write_whole(self._previous, NO_PREVIOUS, 0o644)
+                write_atomically(self._previous, NO_PREVIOUS, 0o644)
 
     def _restore_previous(self) -> None:
         """Restore the previous file, unless another program has replaced the managed file. Remove the saved copy."""
         if self._is_managed():
-            with changing(PATH, "restored"):
+            with reporting_os_errors(PATH, "restored"):
                 if _was_missing(read_text(self._previous)):
                     os.unlink(self._path)
                 else:
@@ -371,17 +378,17 @@ class ResolvConf:
         except OSError as error:
             if error.errno != errno.EBUSY:
                 raise
-            write_over(self._path, read_bytes(self._previous))
+            overwrite_in_place(self._path, read_bytes(self._previous))
 
     def _write(self, text: str) -> None:
         """Replace resolv.conf with ``text``, and set its SELinux context."""
-        with changing(PATH, "replaced"):
+        with reporting_os_errors(PATH, "replaced"):
             write_mounted(self._path, text, 0o644)
             self._label(self._path)
 
     def _remove(self, path: str) -> None:
         """Remove a file below the root directory, if it exists."""
-        with changing(path, "removed"), contextlib.suppress(FileNotFoundError):
+        with reporting_os_errors(path, "removed"), contextlib.suppress(FileNotFoundError):
             os.unlink(self._at(path))
 
     # the owner
@@ -408,8 +415,8 @@ class ResolvConf:
         override = self._override_for(owner)
         if override is None:
             return advice_for(owner, PATH, was_link=os.path.islink(self._previous))
-        with changing(override.path, "written"):
-            write_whole(self._at(override.path), override.text, 0o644)
+        with reporting_os_errors(override.path, "written"):
+            write_atomically(self._at(override.path), override.text, 0o644)
         if self._reload(override):
             return []
         return [f"{owner} did not load {override.path} (`{' '.join(override.reload)}` failed)."]
@@ -481,10 +488,10 @@ class ResolvConf:
     def _is_running(self, name: str) -> bool:
         """Return whether a process with this command name is running."""
         proc = self._at("/proc")
-        return any(read_text(os.path.join(proc, str(pid), "comm")).strip() == name for pid in every(root=proc))
+        return any(read_text(os.path.join(proc, str(pid), "comm")).strip() == name for pid in all_pids(root=proc))
 
 
-def resolv_conf_of(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
+def host_resolv_conf(module: AnsibleModule, *, root: str = "/") -> ResolvConf:
     """Create a ``ResolvConf`` for the host on which the module runs."""
     return ResolvConf(
         functools.partial(module.run_command, handle_exceptions=False),
@@ -502,7 +509,7 @@ def _check_input(nameservers: t.Sequence[str], words: t.Iterable[str]) -> None:
     if not nameservers:
         raise InvalidInput("nameservers is empty.", remedy="Set at least one, or use state: absent.")
     for address in nameservers:
-        if ip_of(address.partition("%")[0]) is None:
+        if parse_ip(address.partition("%")[0]) is None:
             raise InvalidInput(f"The nameserver {address} is not an IP address.", remedy="Use the address.")
     for word in words:
         if len(word.split()) != 1 or word.strip() != word:
@@ -532,5 +539,5 @@ def _was_missing(previous_text: str) -> bool:
 
 def _is_remote_address(address: str) -> bool:
     """Return whether the string is an IP address other than a loopback address."""
-    ip = ip_of(address.partition("%")[0])
+    ip = parse_ip(address.partition("%")[0])
     return ip is not None and not ip.is_loopback

@@ -21,7 +21,7 @@ from ansible.module_utils.common.respawn import has_respawned, probe_interpreter
 
 from ..._core.errors import InvalidInput, QuorumError, Refused
 from ..._machine.files import read_text
-from ..._machine.waiting import in_parallel, started
+from ..._machine.waiting import in_parallel, start_in_thread
 from .records import ObservedDomain, ObservedResolver, ResolvedHost, SrvRecord, services
 from .resolv_conf_text import parse
 
@@ -329,7 +329,7 @@ def system_addresses(names: t.Sequence[str], timeout: float) -> t.Mapping[str, S
 
     Return after ``timeout`` seconds even if the C library takes longer.
     """
-    answers = {name: started(functools.partial(_system_addresses, name)) for name in names}
+    answers = {name: start_in_thread(functools.partial(_system_addresses, name)) for name in names}
     concurrent.futures.wait(answers.values(), timeout)
     late = SystemAnswer(problem=f"no answer within {timeout:g} s")
     return {name: answer.result() if answer.done() else late for name, answer in answers.items()}

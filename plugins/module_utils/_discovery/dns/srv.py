@@ -15,7 +15,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..._core.address import http_parts, ip_of, is_loopback
+from ..._core.address import http_parts, is_loopback, parse_ip
 from ..._core.errors import InvalidInput
 from .records import Expected, ObservedDomain, ResolvedHost, SrvRecord, services
 
@@ -69,7 +69,7 @@ def same_addresses(addresses: t.Iterable[str], others: t.Iterable[str]) -> bool:
 
 def _normalize_address(address: str) -> str:
     """Normalize the notation of an IP address. Return any other string unchanged."""
-    return str(ip_of(address) or address)
+    return str(parse_ip(address) or address)
 
 
 class Verdict:

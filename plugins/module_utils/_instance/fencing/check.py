@@ -16,7 +16,7 @@ from ..._cluster.fencing import LocalMember, Peer, find_problems, override_path,
 from ..._core.errors import DataError, QuorumError
 from ..._core.lineage import is_related
 from ..._core.model import ObservedFence
-from ..._data_directory.datadir import members_in
+from ..._data_directory.datadir import read_members
 from ..._data_directory.fence_record import PEER_URL, read_record
 from ..._data_directory.wal import identity, segments
 from ..tls.peer_connection import peer_connection
@@ -91,7 +91,7 @@ def _read_members(data_dir: str) -> dict[str, dict[str, t.Any]]:
     """Read the member list from the database. A read can fail while the server is writing to the file."""
     for _attempt in range(_READ_ATTEMPTS - 1):
         try:
-            return members_in(data_dir)
+            return read_members(data_dir)
         except _READ_ERRORS:
             time.sleep(_READ_PAUSE_SECONDS)
-    return members_in(data_dir)
+    return read_members(data_dir)

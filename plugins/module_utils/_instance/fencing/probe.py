@@ -21,7 +21,7 @@ from ..._client.gateway import tls_context
 from ..._client.transport import Connection
 from ..._cluster.fencing import Answer, LocalMember, Peer, is_suspicious
 from ..._core.lineage import CLUSTER_ID
-from ..._machine.waiting import started
+from ..._machine.waiting import start_in_thread
 
 _MEMBERS_PATH = "/members"
 # etcd answers this request only after a linearizable read, so the answer proves that the cluster has quorum.
@@ -58,7 +58,7 @@ def survey(member: LocalMember, peers: t.Sequence[Peer], context: ssl.SSLContext
 
 def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], seconds: float) -> list[Answer]:
     """Update the answers in parallel. Keep the previous answer of a peer that takes longer than ``seconds``."""
-    futures = [started(functools.partial(ask, answer)) for answer in answers]
+    futures = [start_in_thread(functools.partial(ask, answer)) for answer in answers]
     concurrent.futures.wait(futures, seconds)
     return [future.result() if future.done() else answer for future, answer in zip(futures, answers)]
 

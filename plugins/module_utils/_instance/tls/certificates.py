@@ -16,7 +16,7 @@ import stat
 import typing as t
 
 from ..._core.model import ObservedCertificate
-from ..._core.settings.certificate_names import TLS, is_authority, is_managed
+from ..._core.settings.certificate_names import TLS, is_ca_file, is_managed
 from ..._machine.files import list_directory, read_text
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
@@ -195,12 +195,12 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
 
     ``settings`` are the names of the settings that refer to the file. The content of an overlong file is left out.
     """
-    longest = _MAX_OWN_CA_FILE_CHARACTERS if is_authority(path) else _MAX_FILE_CHARACTERS
+    longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:
         text = _read_regular(path, longest + 1)
     except OSError as error:
         return ObservedCertificate(path, "", settings, f"cannot be read: {error.strerror or error}")
-    problem = "" if is_plain(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
+    problem = "" if is_pem(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
     if key and not problem:
         problem = _key_pair_problem(path, key)
     return ObservedCertificate(path, _without_private_keys(text) if len(text) <= longest else "", settings, problem)
@@ -229,7 +229,7 @@ def _key_pair_problem(certificate: str, key: str) -> str:
         # The empty password keeps OpenSSL from prompting on the terminal.
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
     except ssl.SSLError as error:
-        if not is_plain(read_text(key)):
+        if not is_pem(read_text(key)):
             return f"has the key {key}, which is {_NOT_PEM} (openssl pkey converts it)"
         return f"does not fit its key {key}" if "MISMATCH" in str(error).upper() else f"cannot be used: {error.reason}"
     except OSError as error:
@@ -237,7 +237,7 @@ def _key_pair_problem(certificate: str, key: str) -> str:
     return ""
 
 
-def is_plain(text: str) -> bool:
+def is_pem(text: str) -> bool:
     """Return whether content looks like PEM that etcd can read: its first ``-----BEGIN`` starts a line."""
     before, begins, _rest = text.partition("-----BEGIN ")
     return bool(begins) and (not before or before.endswith("\n"))

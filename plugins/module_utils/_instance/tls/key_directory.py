@@ -27,12 +27,12 @@ import stat
 import tempfile
 import typing as t
 
-from ..._backup.snapshot.binaries import program_path
+from ..._backup.snapshot.binaries import find_executable
 from ..._core.errors import Refused, ServiceError
 from ..._core.model import RunCommand
-from ..._core.settings.certificate_names import is_authority, managed_files
+from ..._core.settings.certificate_names import is_ca_file, managed_files
 from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
-from ..._machine.files import changing, list_directory, open_nofollow, remove_file, sync
+from ..._machine.files import list_directory, open_nofollow, remove_file, reporting_os_errors, sync
 from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
 from ..._machine.service_user import Owner, make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
@@ -65,7 +65,7 @@ class KeyDirectory:
         """
         directories = [os.path.dirname(os.path.abspath(self._path)), self._path]
         reclaimed = []
-        with changing(self._path, "given to root"):
+        with reporting_os_errors(self._path, "given to root"):
             for directory in directories:
                 untrusted = find_untrusted(directory)
                 if untrusted is None:
@@ -93,7 +93,7 @@ class KeyDirectory:
         """
         with contextlib.ExitStack() as stack:
             if not self._dry and (create or os.path.isdir(self._path)):
-                with changing(self._path, "locked"):
+                with reporting_os_errors(self._path, "locked"):
                     directory = stack.enter_context(self._pinned(self._path, create=create))
                     stack.enter_context(locked_directory(directory, shown_as=self._path))
             yield
@@ -106,7 +106,7 @@ class KeyDirectory:
         :raises Refused: there is now an additional CA file, or a server that did not exist before.
         """
         present = os.listdir(self._path) if os.path.isdir(self._path) else []
-        others = any(is_authority(name) and name not in authorities for name in present)
+        others = any(is_ca_file(name) and name not in authorities for name in present)
         instance = os.path.dirname(self._path)
         started = first and any(os.path.exists(os.path.join(instance, name)) for name in (BOOTSTRAP, ENVIRONMENT))
         if others or started:
@@ -218,7 +218,7 @@ class KeyDirectory:
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
         """
         directory, file_name = os.path.split(self._file(name))
-        with changing(self._file(name), done), self._pinned(directory, create=create) as reached:
+        with reporting_os_errors(self._file(name), done), self._pinned(directory, create=create) as reached:
             yield os.path.join(reached, file_name)
 
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
@@ -325,11 +325,11 @@ class KeyDirectory:
 
     @property
     def _openssl(self) -> str:
-        return program_path("openssl")
+        return find_executable("openssl")
 
     @property
     def _ssh_keygen(self) -> str:
-        program = program_path("ssh-keygen")
+        program = find_executable("ssh-keygen")
         if not program:
             raise Refused(
                 "Private keys cannot be created, because neither openssl nor ssh-keygen is installed.",

@@ -17,7 +17,7 @@ import time
 import typing as t
 
 from ..._core.errors import Refused
-from ..._machine.files import PAUSE, open_nofollow, remove_file
+from ..._machine.files import LOCK_POLL_SECONDS, open_nofollow, remove_file
 from ..._machine.waiting import Waiting
 
 LOCK_FILE = ".lock"
@@ -43,7 +43,7 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
                 remedy="Run again once it has ended. If no other run is active, remove this file.",
                 temporary=True,
             )
-        time.sleep(PAUSE)
+        time.sleep(LOCK_POLL_SECONDS)
         descriptor = _try_to_lock(lock_path)
     try:
         yield

@@ -13,7 +13,7 @@ import typing as t
 import urllib.parse
 
 from ..._client.transport import local_url
-from ..._core.address import bracketed, host_of, ip_of
+from ..._core.address import bracketed, parse_ip, url_host
 
 _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _IP_ADDRESS_TAG = 0x87  # the DER tag of an IP address among the subject alternative names, RFC 5280
@@ -32,17 +32,17 @@ def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Call
     if (
         not certificate
         or endpoint != local_url(settings)
-        or not _lacks_address(on_host(certificate), host_of(endpoint))
+        or not _lacks_address(on_host(certificate), url_host(endpoint))
     ):
         return endpoint
     urls = [url.strip().rstrip("/") for url in settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")]
-    advertised = [url for url in urls if url.startswith("https:") and host_of(url) not in ("0.0.0.0", "::")]
-    peer_host = host_of(settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").partition(",")[0])
+    advertised = [url for url in urls if url.startswith("https:") and url_host(url) not in ("0.0.0.0", "::")]
+    peer_host = url_host(settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").partition(",")[0])
     # Unlike the name of a load balancer, the host of the peer URL always leads to this member.
-    own_url = min(advertised, key=lambda url: host_of(url) != peer_host, default="")
+    own_url = min(advertised, key=lambda url: url_host(url) != peer_host, default="")
     if own_url and not settings.get("ETCD_LISTEN_CLIENT_HTTP_URLS"):
         return own_url
-    host = host_of(own_url) if own_url else peer_host
+    host = url_host(own_url) if own_url else peer_host
     return f"https://{bracketed(host)}:{urllib.parse.urlsplit(endpoint).port}" if host else endpoint
 
 
@@ -51,7 +51,7 @@ def _lacks_address(path: str, address: str) -> bool:
 
     Return false if the file is unreadable, or if ``address`` is a host name.
     """
-    ip = ip_of(address)
+    ip = parse_ip(address)
     try:
         with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:  # never wait for a named pipe
             found = _CERTIFICATE.search((file.read(_MAX_FILE_BYTES) or b"").decode("latin-1"))

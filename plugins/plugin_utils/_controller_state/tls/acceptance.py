@@ -14,7 +14,7 @@ import contextlib
 import ipaddress
 import typing as t
 
-from ....module_utils._core.address import ip_of
+from ....module_utils._core.address import parse_ip
 
 with contextlib.suppress(ImportError):  # see the same import in certificates.py
     from cryptography import x509
@@ -57,7 +57,7 @@ def parsing_problem(certificate: x509.Certificate) -> str:
             return f"its extension {_extension_name(extension)} is marked as critical"
         if isinstance(extension.value, x509.NameConstraints):
             uris = [name for name in _subtrees(extension.value) if isinstance(name, x509.UniformResourceIdentifier)]
-            if any(ip_of(uri.value) for uri in uris):
+            if any(parse_ip(uri.value) for uri in uris):
                 return "its name constraints have an address in place of a URI's domain"
     return ""
 

@@ -18,7 +18,7 @@ import hashlib
 import re
 import typing as t
 
-from ....module_utils._core.address import ip_of
+from ....module_utils._core.address import parse_ip
 from ..._desired.errors import fatal
 from .acceptance import find_extension, general_name, rejected_names, signing_problem
 
@@ -45,7 +45,7 @@ _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re
 
 
 @dataclasses.dataclass(frozen=True)
-class Authority:
+class SigningCA:
     """A CA certificate with its private key.
 
     :ivar chain: the certificates to append to each signed certificate, for clients that trust only the previous CA, or
@@ -57,7 +57,7 @@ class Authority:
     chain: tuple[x509.Certificate, ...] = ()
 
 
-def make_authority(name: str, now: dt.datetime) -> Authority:
+def generate_ca(name: str, now: dt.datetime) -> SigningCA:
     """Generate a self-signed CA with a new P-256 key.
 
     The common name is ``name`` followed by a digest of the key. It must be unique because clients look up issuers by
@@ -68,15 +68,15 @@ def make_authority(name: str, now: dt.datetime) -> Authority:
     short = name.encode()[:_MAX_CA_NAME_BYTES].decode(errors="ignore")
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"{short} {_key_fingerprint(public_key)}")])
     own = _Identity(subject, public_key, x509.SubjectKeyIdentifier.from_public_key(public_key))
-    return Authority(_build_ca_certificate(own, own, key, now, CA_LIFETIME), key)
+    return SigningCA(_build_ca_certificate(own, own, key, now, CA_LIFETIME), key)
 
 
 def is_generated(authority: x509.Certificate) -> bool:
-    """Return whether ``make_authority`` generated this CA, judging by the key digest in its common name."""
+    """Return whether ``generate_ca`` generated this CA, judging by the key digest in its common name."""
     return common_name(authority).endswith(f" {_key_fingerprint(authority.public_key())}")
 
 
-def renewed(authority: Authority, now: dt.datetime) -> Authority:
+def renew_ca(authority: SigningCA, now: dt.datetime) -> SigningCA:
     """Return the same CA with a new validity period. All certificates that it has signed stay valid.
 
     The path length, name constraints and extended key usage are kept, because they limit what the CA can sign. The
@@ -100,7 +100,7 @@ def renewed(authority: Authority, now: dt.datetime) -> Authority:
     return dataclasses.replace(authority, certificate=certificate)
 
 
-def cross_sign(authority: Authority, successor: Authority, now: dt.datetime) -> x509.Certificate:
+def cross_sign(authority: SigningCA, successor: SigningCA, now: dt.datetime) -> x509.Certificate:
     """Return a CA certificate for ``successor`` that is signed by ``authority`` and expires with ``authority``.
 
     With this certificate in the chain, clients that trust only the old CA accept certificates from the new CA.
@@ -149,7 +149,7 @@ def _path_length(authority: x509.Certificate) -> int | None:
 
 
 def sign(
-    authority: Authority,
+    authority: SigningCA,
     public_key: str,
     names: t.Iterable[str],
     now: dt.datetime,
@@ -221,7 +221,7 @@ def make_key() -> tuple[str, str]:
     return key_text(key), public.decode()
 
 
-def read_authority(certificates: str, key: str, now: dt.datetime, *, path: str) -> Authority:
+def load_ca(certificates: str, key: str, now: dt.datetime, *, path: str) -> SigningCA:
     """Load a CA from the PEM contents of its certificate file and its key file.
 
     :param certificates: the CA's own certificate, optionally followed by its issuers.
@@ -240,7 +240,7 @@ def read_authority(certificates: str, key: str, now: dt.datetime, *, path: str) 
         raise fatal("authority/unreadable-key", path=path, error=error) from error
     if _public_key_der(private.public_key()) != _public_key_der(certificate.public_key()):
         raise fatal("authority/other-key", path=path)
-    return Authority(certificate, private, intermediates(chain))
+    return SigningCA(certificate, private, intermediates(chain))
 
 
 def check_ca(certificate: x509.Certificate, now: dt.datetime, *, path: str) -> None:
@@ -274,7 +274,7 @@ def check_names(authority: x509.Certificate, names: t.Iterable[str]) -> None:
         raise fatal("authority/names", name=authority.subject.rfc4514_string(), rejected=rejected)
 
 
-def write_authority(authority: Authority) -> tuple[str, str]:
+def serialize_ca(authority: SigningCA) -> tuple[str, str]:
     """Serialize a CA, and return its certificate and its unencrypted key in PEM format. No file is written."""
     return to_pem(authority.certificate), key_text(authority.key)
 
@@ -317,7 +317,7 @@ def replacement_reason(
     if not (is_issuer(authority, certificate) and has_issued(authority, text)):
         is_kept = any(has_issued(kept, text) for kept in keeps)
         return "" if is_kept else "is from another CA"
-    missing = sorted({str(ip_of(name) or name) for name in names} - names_of(certificate))
+    missing = sorted({str(parse_ip(name) or name) for name in names} - subject_alt_names(certificate))
     if missing:
         return f"is not valid for {', '.join(missing)}"
     if renews and not_after(certificate) - now < (not_after(certificate) - not_before(certificate)) / 2:
@@ -372,7 +372,7 @@ def summary(text: str) -> str:
     """
     return "".join(
         f"{certificate.subject.rfc4514_string() or 'no subject'}"
-        f"{''.join(f', {name}' for name in sorted(names_of(certificate)))}"
+        f"{''.join(f', {name}' for name in sorted(subject_alt_names(certificate)))}"
         f", signed by {certificate.issuer.rfc4514_string()}, until {not_after(certificate):%Y-%m-%d}\n"
         for certificate in readable_certificates(text)
     )
@@ -443,7 +443,7 @@ def has_same_key(certificate: x509.Certificate, other: x509.Certificate) -> bool
     return same_name and _public_key_der(certificate.public_key()) == _public_key_der(other.public_key())
 
 
-def names_of(certificate: x509.Certificate) -> set[str]:
+def subject_alt_names(certificate: x509.Certificate) -> set[str]:
     """Return the DNS names and IP addresses in a certificate's subject alternative names."""
     alternative_names = find_extension(certificate, x509.SubjectAlternativeName)
     if alternative_names is None:

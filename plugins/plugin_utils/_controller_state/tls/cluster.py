@@ -11,7 +11,7 @@ import datetime as dt
 import typing as t
 
 from ....module_utils._core.model import ObservedCertificate, ObservedHost
-from ....module_utils._core.settings.certificate_names import is_authority
+from ....module_utils._core.settings.certificate_names import is_ca_file
 from ..._desired.tls import is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
@@ -24,7 +24,7 @@ LEAVES = {"server": CLIENTS, "peer": PEERS}
 
 
 @dataclasses.dataclass(frozen=True)
-class Needed:
+class NeededCertificates:
     """The certificate changes that a cluster needs.
 
     :ivar leaves: the leaf certificates to sign, by host. A host with an empty tuple only needs its CA files, or a
@@ -49,7 +49,7 @@ class Needed:
         return {LEAVES[leaf] for leaves in self.leaves.values() for leaf in leaves}
 
 
-def needed(
+def needed_certificates(
     specs: Specs,
     observed: ObservedHosts,
     trusts: Trusts,
@@ -57,7 +57,7 @@ def needed(
     *,
     complete: bool,
     renews: bool = True,
-) -> Needed:
+) -> NeededCertificates:
     """Compare the hosts' certificates and CA files with the desired state, and return the changes that are needed.
 
     A new CA only replaces valid certificates once the new certificates will be accepted. That is immediately if the
@@ -119,7 +119,7 @@ def needed(
     changed = changing and renewed and trusted_everywhere(PEERS, specs, observed, trusts)
     changes_group = any(previous_user(spec, observed[spec.host]) for spec in specs)
     unfinished = waits[PEERS] or (changing and not changed) or changes_group
-    return Needed(leaves, reasons, expired, unfinished, changed, names)
+    return NeededCertificates(leaves, reasons, expired, unfinished, changed, names)
 
 
 def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
@@ -139,7 +139,7 @@ def _own_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertifi
     return [
         file
         for file in observed.certificates
-        if file.path in leaves or (file.path.startswith(f"{directory}/") and is_authority(file.path))
+        if file.path in leaves or (file.path.startswith(f"{directory}/") and is_ca_file(file.path))
     ]
 
 
@@ -156,7 +156,7 @@ def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
     """Describe each certificate file, key or directory whose owner, group or mode needs to be corrected."""
     files = _own_files(spec, observed)
     if previous_user(spec, observed):
-        keys = [file for file in files if not is_authority(file.path) and file.key_group != spec.group]
+        keys = [file for file in files if not is_ca_file(file.path) and file.key_group != spec.group]
         return [f"the group {spec.group} cannot read the key of {file.path}" for file in keys]
     return [file.unsafe for file in files if file.unsafe]
 

@@ -29,11 +29,11 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ....module_utils._core.errors import InvalidInput, Refused
-from ....module_utils._instance.tls.certificates import is_plain
+from ....module_utils._instance.tls.certificates import is_pem
 from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
-from ....module_utils._machine.files import names_in, sync, write_whole
+from ....module_utils._machine.files import list_directory_strict, sync, write_atomically
 from ..._ansible.compat import Vault, ansible_setting, is_extra_variable, is_vault_data, run_vault
-from ..._ansible.inventory_dir import existing, locked_against_move
+from ..._ansible.inventory_dir import existing_path, locked_against_move
 from ..._desired.errors import fatal
 from ..._desired.parse import to_dict
 from ..ownership import OWNER_FILE
@@ -140,7 +140,7 @@ class Directory:
     @property
     def path(self) -> str:
         """The directory's current location, which a run with another inventory may change."""
-        return existing(self._path)
+        return existing_path(self._path)
 
     @property
     def is_given(self) -> bool:
@@ -198,20 +198,20 @@ class Directory:
             raise fatal("etcd_tls_dir/missing", file=self._name(f"{CLIENTS}.crt"))
         return (*own, *previous)
 
-    def authority(self, kind: str, now: dt.datetime) -> certificates.Authority:
+    def authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
         """Load the client CA or the peer CA with its private key and chain, ready for signing.
 
         :raises InvalidInput: a file is missing or cannot be used.
         """
         return self._read_consistently(lambda: self._authority(kind, now))
 
-    def _authority(self, kind: str, now: dt.datetime) -> certificates.Authority:
+    def _authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
         """Implement ``authority``, without guarding against concurrent updates."""
         certificate, key = self.read(f"{kind}.crt"), self.read(f"{kind}.key")
         if certificate is None or key is None:
             missing = self._name(f"{kind}.crt" if certificate is None else f"{kind}.key")
             raise fatal("etcd_tls_dir/unsigned", file=missing)
-        authority = certificates.read_authority(certificate, key, now, path=self._name(f"{kind}.crt"))
+        authority = certificates.load_ca(certificate, key, now, path=self._name(f"{kind}.crt"))
         cross = self._cross(kind, self._issuers(kind)[1])
         return dataclasses.replace(authority, chain=(*authority.chain, *cross))
 
@@ -283,7 +283,7 @@ class Directory:
             temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_STAGING_NAME}")
             shutil.rmtree(temporary, ignore_errors=True)
             shutil.copytree(self.path, temporary, ignore=shutil.ignore_patterns("operator.*", "etcdctl.env", LOCK_FILE))
-            write_whole(os.path.join(temporary, OWNER_FILE), owner, 0o644)
+            write_atomically(os.path.join(temporary, OWNER_FILE), owner, 0o644)
             os.sync()
             os.rename(temporary, path)
 
@@ -296,13 +296,13 @@ class Directory:
         if self._data(name) == text.encode():
             return False
         with self._locked():
-            write_whole(os.path.join(self.path, name), text, mode)
+            write_atomically(os.path.join(self.path, name), text, mode)
         return True
 
     def write_plainly(self, name: str) -> None:
         """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted."""
         text = (self._data(name) or b"").decode("utf-8", errors="replace")
-        if not is_plain(text) and not is_vault_data(text):
+        if not is_pem(text) and not is_vault_data(text):
             self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
@@ -342,7 +342,7 @@ class Directory:
         :param before: the certificates of the CA that is replaced, if any. That CA is kept as the previous CA, and
             cross-signs the new CA if its key is usable.
         """
-        authority = certificates.make_authority(f"etcd {cluster} {_SUBJECTS[kind]}", now)
+        authority = certificates.generate_ca(f"etcd {cluster} {_SUBJECTS[kind]}", now)
         texts: dict[str, str | None] = {f"{kind}-cross.crt": None}
         if before:
             texts[f"previous-{kind}.crt"] = before
@@ -357,7 +357,7 @@ class Directory:
         The key and other CAs in the file are kept.
         """
         others = self._issuers(kind)[0][1:]
-        renewed = certificates.renewed(self._authority(kind, now), now)
+        renewed = certificates.renew_ca(self._authority(kind, now), now)
         return {f"{kind}.crt": "".join(map(certificates.to_pem, (renewed.certificate, *others)))}
 
     @staticmethod
@@ -371,9 +371,9 @@ class Directory:
 
     # --- files ---
 
-    def _authority_texts(self, kind: str, authority: certificates.Authority) -> dict[str, str]:
+    def _authority_texts(self, kind: str, authority: certificates.SigningCA) -> dict[str, str]:
         """Return a CA's certificate and key by file name. The key is encrypted if the run has a vault password."""
-        own, key = certificates.write_authority(authority)
+        own, key = certificates.serialize_ca(authority)
         if self.encrypts:
             key = self._encrypt(key)
         return {f"{kind}.crt": own, f"{kind}.key": key}
@@ -401,7 +401,7 @@ class Directory:
         prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")
         os.mkdir(prepared, 0o700)
         for name, text in texts.items():
-            write_whole(os.path.join(prepared, name), text or "", 0o600 if name.endswith(".key") else 0o644)
+            write_atomically(os.path.join(prepared, name), text or "", 0o600 if name.endswith(".key") else 0o644)
         os.rename(prepared, os.path.join(self.path, _STAGING_NAME))
         self._move_into_place()
 
@@ -506,7 +506,7 @@ class Directory:
         if self._given:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
-        for name in names_in(os.path.join(self.path, "accepted")):
+        for name in list_directory_strict(os.path.join(self.path, "accepted")):
             if name.lower().endswith(_CERTIFICATE_SUFFIXES):
                 yield from self._certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 
@@ -528,7 +528,7 @@ def _mount_point(path: str) -> str:
     return path if os.path.ismount(path) else _mount_point(os.path.dirname(path))
 
 
-def directory_of(loader: DataLoader, templar: t.Any, variables: t.Mapping[str, t.Any], path: str) -> Directory:
+def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[str, t.Any], path: str) -> Directory:
     """Return the CA ``Directory`` at ``path``, with the run's vault passwords.
 
     If ``etcd_tls_authorities`` is set, its contents replace the files. That variable holds private keys, so it is only

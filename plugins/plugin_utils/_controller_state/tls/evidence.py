@@ -73,7 +73,7 @@ def verified_names(text: str, authorities: t.Iterable[x509.Certificate]) -> froz
     if not any(certificates.has_issued(authority, text) for authority in authorities):
         return frozenset()
     certificate = certificates.read_certificates(text)[0]
-    return frozenset(certificates.names_of(certificate) if certificates.is_for_servers(certificate) else ())
+    return frozenset(certificates.subject_alt_names(certificate) if certificates.is_for_servers(certificate) else ())
 
 
 def is_certified(spec: MemberSpec, observed: ObservedHost, authorities: t.Iterable[x509.Certificate]) -> bool:

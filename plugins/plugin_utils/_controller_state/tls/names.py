@@ -19,7 +19,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.address import certificate_name, host_of, ip_of, is_loopback, meet
+from ....module_utils._core.address import addresses_overlap, certificate_name, is_loopback, parse_ip, url_host
 from ....module_utils._core.model import ObservedHost
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
@@ -62,7 +62,7 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
     addresses = {
         spec.host: spec.address
         for spec in specs
-        if ip_of(spec.address) is not None or spec.address != observed[spec.host].system.default_address
+        if parse_ip(spec.address) is not None or spec.address != observed[spec.host].system.default_address
     }
     return {
         spec.host: _member_names(spec, observed[spec.host], addresses, known, is_dedicated=is_dedicated)
@@ -110,17 +110,19 @@ def _member_names(
     presented = next((file.text for file in observed.certificates if "cert-file" in file.settings), "")
     kept = _normalize_names(kept_from(presented))
     confirmed = {*kept, *_normalize_names([*configured, spec.name]), *own_names}
-    confirmed |= {name.partition(".")[0] for name in own_names if ip_of(name) is None}
+    confirmed |= {name.partition(".")[0] for name in own_names if parse_ip(name) is None}
 
     def is_signed(name: str) -> bool:
-        return name in confirmed or ip_of(name) is not None or (is_dedicated and not name.startswith("*"))
+        return name in confirmed or parse_ip(name) is not None or (is_dedicated and not name.startswith("*"))
 
-    ips = [ip for ip in system.addresses if ip_of(ip) is not None]
+    ips = [ip for ip in system.addresses if parse_ip(ip) is not None]
     listening = [
-        ip for ip in ips if ip not in system.temporary and spec.listen_address and meet(spec.listen_address, ip)
+        ip
+        for ip in ips
+        if ip not in system.temporary and spec.listen_address and addresses_overlap(spec.listen_address, ip)
     ]
     # While a member that is down is still listed with its previous address, its peers connect to it there.
-    listed = _normalize_names(map(host_of, observed.data.peer_urls.get(observed.data.member_id, ())))
+    listed = _normalize_names(map(url_host, observed.data.peer_urls.get(observed.data.member_id, ())))
     reported = listed | _normalize_names([system.hostname])
 
     required = _normalize_names([*configured, *listening, *filter(is_signed, listed)])
@@ -136,7 +138,7 @@ def _member_names(
 def _claimed_names(text: str) -> frozenset[str]:
     """Return the names in a certificate that may be malformed, without verifying it."""
     try:
-        return _normalize_names(certificates.names_of(certificates.read_certificates(text)[0]))
+        return _normalize_names(certificates.subject_alt_names(certificates.read_certificates(text)[0]))
     except ValueError:
         return frozenset()
 

@@ -12,7 +12,7 @@ import os
 import shlex
 import typing as t
 
-from ....module_utils._core.address import bracketed, host_of
+from ....module_utils._core.address import bracketed, url_host
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
 from ..._desired.variables import MemberSpec
@@ -58,7 +58,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     return first
 
 
-def urls_from_here(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:
+def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:
     """Yield the members' client URLs in a form that the controller can use.
 
     A name that only the DNS servers of the group ``dns`` can resolve is replaced by the host's address.
@@ -66,9 +66,9 @@ def urls_from_here(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) 
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:
         address = next(iter(served.get(member.host, ())), "")
-        yield from (url.replace(host_of(url), bracketed(address)) if address else url for url in member.client_urls)
+        yield from (url.replace(url_host(url), bracketed(address)) if address else url for url in member.client_urls)
 
 
-def command_of(directory: Directory, command: str) -> str:
+def with_etcdctl_environment(directory: Directory, command: str) -> str:
     """Return a shell command line that sources the directory's ``etcdctl.env`` and then runs ``command``."""
     return f". {shlex.quote(os.path.join(directory.path, ENVIRONMENT))}; {command}"

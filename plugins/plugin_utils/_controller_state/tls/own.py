@@ -9,9 +9,9 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
-from ....module_utils._core.address import host_of, ip_of
+from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.model import ObservedCertificate, ObservedHost, ValidationError
-from ....module_utils._core.settings.flags import variable_of
+from ....module_utils._core.settings.flags import variable_for_flag
 from ..._desired.errors import invalid
 from ..._desired.member import desired_member
 from ..._desired.tls import server_environment
@@ -29,7 +29,9 @@ _LEAVES = {
 }
 
 
-def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[list[ValidationError], list[str]]:
+def check_user_certificates(
+    specs: Specs, observed: ObservedHosts, now: dt.datetime
+) -> tuple[list[ValidationError], list[str]]:
     """Validate the user-provided certificates in ``etcd_settings``, and return errors and notes.
 
     A problem is an error if the server does not use the file yet, and a note if it already does. A certificate that
@@ -49,16 +51,16 @@ def check_own(specs: Specs, observed: ObservedHosts, now: dt.datetime) -> tuple[
         errors += _unreadable_file_errors(spec, host, environment)
         for name, (authorities, urls) in _LEAVES.items():
             trusted = by_setting.get(authorities)
-            if trusted is not None and trusted.problem and uses.get(variable_of(authorities)) != trusted.path:
+            if trusted is not None and trusted.problem and uses.get(variable_for_flag(authorities)) != trusted.path:
                 subject = f"{spec.host}: etcd_settings: {authorities}"
                 errors.append(ValidationError(subject, f"{trusted.path} {trusted.problem}.", "Replace it."))
                 continue
-            variable = variable_of(name)
+            variable = variable_for_flag(name)
             certificate = by_setting.get(name)
             if certificate is None or certificate.path != environment.get(variable):
                 continue
-            names = [host_of(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
-            connects = not environment.get(variable_of(name.replace("cert-file", "client-cert-file")))
+            names = [url_host(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
+            connects = not environment.get(variable_for_flag(name.replace("cert-file", "client-cert-file")))
             if name == "cert-file":
                 # If the etcd_connect_* variables are set, trusted-ca-file only verifies clients, and the playbooks
                 # connect with their own certificate.
@@ -86,7 +88,7 @@ def _unreadable_file_errors(
     uses = server_environment(observed)
     for certificate in observed.certificates:
         for name in certificate.settings if certificate.obstacle else ():
-            variable = variable_of(name)
+            variable = variable_for_flag(name)
             if environment.get(variable) == certificate.path and (is_adopted or uses.get(variable) != certificate.path):
                 create = "" if observed.user else f"Create the system user {spec.user}, which does not exist yet. "
                 subject, values = f"{spec.host}: etcd_settings: {name}", {"create": create, "user": spec.user}
@@ -119,7 +121,7 @@ def _certificate_problem(
         return observed.problem
     try:
         certificate, *chain = certificates.read_certificates(observed.text)
-        own_names = certificates.names_of(certificate)
+        own_names = certificates.subject_alt_names(certificate)
         trusted = (
             certificates.read_certificates(authorities.text) if authorities is not None and authorities.text else ()
         )
@@ -144,7 +146,7 @@ def _certificate_problem(
 
 def matches_certificate_name(name: str, valid: t.Collection[str]) -> bool:
     """Return whether a host name or IP address matches any of a certificate's ``valid`` names, including wildcards."""
-    ip = ip_of(name)
+    ip = parse_ip(name)
     if ip is not None:
         return str(ip) in valid
     lower = {valid_name.lower() for valid_name in valid}

@@ -14,14 +14,21 @@ import typing as t
 from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
-from ....module_utils._core.settings.certificate_names import is_authority
+from ....module_utils._core.settings.certificate_names import is_ca_file
 from ..._desired import settings
 from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals
 from . import certificates
 from .client_ca import ClientCaChange, compare_client_cas
-from .cluster import LEAVES, Needed, needed, previous_user, trusted_by_members, trusted_everywhere
+from .cluster import (
+    LEAVES,
+    NeededCertificates,
+    needed_certificates,
+    previous_user,
+    trusted_by_members,
+    trusted_everywhere,
+)
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
 from .names import Names, certificate_names
@@ -42,7 +49,7 @@ class Secured:
     """
 
     specs: tuple[MemberSpec, ...]
-    needed: Needed
+    needed: NeededCertificates
     update: Update | None = None
     notes: tuple[str, ...] = ()
     unfinished: bool = False
@@ -77,7 +84,7 @@ def secure(
     :raises InvalidInput: a file in the directory cannot be used.
     """
     if not change.files:
-        return Secured(connected(specs, change, {}), Needed({}, {}))
+        return Secured(with_connections(specs, change, {}), NeededCertificates({}, {}))
     if not directory.is_named:
         refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
 
@@ -142,12 +149,14 @@ def _plan_tls(
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
     may_drop_peer_ca = complete and not has_lost_members
-    certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
+    certificates_needed = needed_certificates(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
     if certificates_needed.changed:
         update = dataclasses.replace(update, forget=True)
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
-        certificates_needed = needed(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
+        certificates_needed = needed_certificates(
+            specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews
+        )
     signers = [directory_after.authority(kind, now).certificate for kind in certificates_needed.signers]
     for signer in signers:
         for spec in specs:
@@ -172,7 +181,7 @@ def _plan_tls(
                 f"the CA in {directory.path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
                 "has signed: put a renewed certificate with the same key and name there, and run again"
             )
-    after = connected(specs, change, trusts)
+    after = with_connections(specs, change, trusts)
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
@@ -202,7 +211,7 @@ def _ca_files_on_host(spec: MemberSpec, observed: ObservedHost) -> dict[str, str
     """Return the contents of the CA files that the collection has written on a host, by path."""
     own = f"{certificate_directory(spec.config_dir)}/"
     return {
-        file.path: file.text for file in observed.certificates if file.path.startswith(own) and is_authority(file.path)
+        file.path: file.text for file in observed.certificates if file.path.startswith(own) and is_ca_file(file.path)
     }
 
 
@@ -233,7 +242,7 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
     return {"authorities": authorities, **{name: value for name, value in options.items() if value}}
 
 
-def sign_for(
+def make_signer(
     directory: Directory,
     now: dt.datetime,
     names: t.Sequence[str],
@@ -263,7 +272,7 @@ def sign_for(
     return sign
 
 
-def connected(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSpec, ...]:
+def with_connections(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[MemberSpec, ...]:
     """Return the specs with ``connections`` set for a TLS step and for the CA files in ``trusts``."""
     digests = [trusts[kind].digest if kind in trusts else "" for kind in KINDS]
     return tuple(dataclasses.replace(spec, connections=change.connections(*digests)) for spec in specs)

@@ -58,7 +58,7 @@ class ClusterCADirectory(t.NamedTuple):
     note: str = ""
 
 
-def own_authorities(
+def find_ca_directory(
     path: str,
     cluster: NamedCluster,
     accepted: t.Iterable[str],

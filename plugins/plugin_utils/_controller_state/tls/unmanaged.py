@@ -14,7 +14,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.settings.flags import variable_of
+from ....module_utils._core.settings.flags import variable_for_flag
 from ..._desired.tls import is_managed
 from ..._desired.variables import ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals
@@ -58,9 +58,9 @@ def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[
         for kind, prefix in _PREFIXES.items():
             if "https:" in environment.get(_LISTENERS[kind], ""):
                 names = (f"{prefix}cert-file", f"{prefix}trusted-ca-file")
-                paths = [environment.get(variable_of(name), "") for name in names]
+                paths = [environment.get(variable_for_flag(name), "") for name in names]
                 own, trusted = (texts.get(name, "") if path else "" for name, path in zip(names, paths))
-                key_path = environment.get(variable_of(f"{prefix}key-file"), "")
+                key_path = environment.get(variable_for_flag(f"{prefix}key-file"), "")
                 yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
 
 

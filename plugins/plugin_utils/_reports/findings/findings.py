@@ -14,29 +14,29 @@ import typing as t
 
 from ....module_utils._core.duration import duration_text
 from ....module_utils._core.finding import (
-    CLOCK_DIFFERENCE,
-    DATABASE_COMMIT,
-    HISTORY,
-    LAG,
-    LEADER_CHANGES,
-    LOG_WRITE,
-    MEMORY,
-    OPEN_FILES,
-    WAITING,
+    LEADER_CHANGES_PER_HOUR,
+    MAX_CLOCK_DIFFERENCE_SECONDS,
+    MAX_COMMIT_SECONDS,
+    MAX_CPU_WAIT_SHARE,
+    MAX_HISTORY_REVISIONS,
+    MAX_LAG_ENTRIES,
+    MAX_MEMORY_SHARE,
+    MAX_OPEN_FILES_SHARE,
+    MAX_WAL_WRITE_SECONDS,
     Finding,
     ObservedPeer,
     ObservedPerformance,
+    cpu_wait_share,
     finding,
-    longest_write,
     milliseconds,
-    slow_writes,
-    waiting_share,
+    slow_writes_text,
+    write_latency_limit,
 )
 from ....module_utils._core.model import ObservedHost, size_text
-from ....module_utils._core.settings.container_mappings import volume_of
+from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.version import Version
 from ..._desired.datacenters import STANDS_BY
-from ..._desired.settings import environment_variable, in_effect
+from ..._desired.settings import effective_value, environment_variable
 
 # --- Prometheus histograms ---
 
@@ -110,8 +110,8 @@ _DAY_SECONDS = 86400
 _MIN_RECENT_WRITES = 100  # with fewer writes during the measurement, the writes since the server's start are used
 _MIN_WRITES_SINCE_START = 1000  # the first writes after a start are slow on any disk
 _WRITES = (
-    ("writes to the WAL", "etcd_disk_wal_fsync_duration_seconds", LOG_WRITE),
-    ("commits to the database", "etcd_disk_backend_commit_duration_seconds", DATABASE_COMMIT),
+    ("writes to the WAL", "etcd_disk_wal_fsync_duration_seconds", MAX_WAL_WRITE_SECONDS),
+    ("commits to the database", "etcd_disk_backend_commit_duration_seconds", MAX_COMMIT_SECONDS),
 )
 _OLDEST_VERSION = Version(3, 4, 0)
 _COMMITTED, APPLIED = "etcd_server_proposals_committed_total", "etcd_server_proposals_applied_total"
@@ -155,7 +155,7 @@ class Server(t.NamedTuple):
     @property
     def waits(self) -> float:
         """The fraction of its runnable time that the process spent waiting for a CPU."""
-        return waiting_share(self.performance.ran, self.performance.waited)
+        return cpu_wait_share(self.performance.ran, self.performance.waited)
 
     def value(self, series: str) -> float:
         """Return a metric's value at the end of the measurement, or 0 if the metric is missing."""
@@ -163,7 +163,7 @@ class Server(t.NamedTuple):
 
     def setting(self, name: str) -> str:
         """Return a setting's effective value, normalized so that ``1h`` and ``60m`` are equal."""
-        return in_effect(name, self.configured(name), self.host.version or _OLDEST_VERSION)
+        return effective_value(name, self.configured(name), self.host.version or _OLDEST_VERSION)
 
     def configured(self, name: str) -> str:
         """Return a setting exactly as it is configured on the server, or an empty string if it is not set."""
@@ -175,7 +175,7 @@ class Server(t.NamedTuple):
         return STANDS_BY in self.host.running
 
 
-def findings_of(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
+def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
     """Run all checks on a cluster's measured servers, and return the findings, the most urgent first."""
     if not servers:
         return ()
@@ -191,12 +191,16 @@ _Evidence = t.Iterator[t.Tuple[str, str, str]]
 def _check_open_files(server: Server) -> str:
     """Describe the server's open files if they are close to the limit, or else return an empty string."""
     files, limit = server.value("process_open_fds"), server.value("process_max_fds")
-    return f"etcd has {files:,.0f} of {limit:,.0f} files and connections open" if files > OPEN_FILES * limit > 0 else ""
+    return (
+        f"etcd has {files:,.0f} of {limit:,.0f} files and connections open"
+        if files > MAX_OPEN_FILES_SHARE * limit > 0
+        else ""
+    )
 
 
 def _check_volume(server: Server) -> str:
     """Describe the container volume that holds the server's data, or return an empty string if there is none."""
-    volume = volume_of(server.host.data.path)
+    volume = containing_volume(server.host.data.path)
     return f"`volume prune` deletes {volume}" if volume else ""
 
 
@@ -208,12 +212,16 @@ def _check_package(server: Server) -> str:
 def _check_memory(server: Server) -> str:
     """Describe the memory usage if it is close to the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
-    return f"{size_text(used)} of {size_text(limit)} are in use" if used > MEMORY * limit > 0 else ""
+    return f"{size_text(used)} of {size_text(limit)} are in use" if used > MAX_MEMORY_SHARE * limit > 0 else ""
 
 
 def _check_cpu_wait(server: Server) -> str:
     """Describe how long etcd waits for a CPU if that is excessive, or else return an empty string."""
-    return f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time" if server.waits > WAITING else ""
+    return (
+        f"etcd has to wait for a CPU {100 * server.waits:.0f} % of the time"
+        if server.waits > MAX_CPU_WAIT_SHARE
+        else ""
+    )
 
 
 def _check_disk(server: Server) -> str:
@@ -234,16 +242,16 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
     before, after = server.performance.before, server.performance.after
     ever = Histogram.read(after.series, series)
     recent = ever.since(Histogram.read(before.series, series))
-    longest = longest_write(limit, server.waits)
+    longest = write_latency_limit(limit, server.waits)
     if recent.exceeds(longest):
-        return slow_writes(recent.total, f"{writes} in {after.time - before.time:.0f} s", recent.percentile, limit)
+        return slow_writes_text(recent.total, f"{writes} in {after.time - before.time:.0f} s", recent.percentile, limit)
     if (
         recent.total < _MIN_RECENT_WRITES
         and ever.total >= _MIN_WRITES_SINCE_START
         and server.age <= _DAY_SECONDS
         and ever.exceeds(longest)
     ):
-        return slow_writes(
+        return slow_writes_text(
             ever.total, f"{writes} since the start {duration_text(server.age)} ago", ever.percentile, limit
         )
     return ""
@@ -269,7 +277,7 @@ def _check_network(servers: t.Sequence[Server]) -> _Evidence:
 def _check_leader_changes(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``leader-unstable`` if the leader has changed too often in the last hour."""
     changes = max(server.performance.leader_changes for server in servers)
-    if changes > LEADER_CHANGES:
+    if changes > LEADER_CHANGES_PER_HOUR:
         yield "leader-unstable", "", f"{changes} times in the last hour"
 
 
@@ -289,7 +297,7 @@ def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
             continue
         seconds = server.performance.after.time - ahead[server.id] - earlier.time
         missing = earlier.series.get(_COMMITTED, 0.0) - applied
-        if seconds >= 1 and missing > LAG:
+        if seconds >= 1 and missing > MAX_LAG_ENTRIES:
             yield (
                 "member-lags",
                 server.name,
@@ -308,7 +316,7 @@ def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
     middle = sorted(clocks, key=lambda clock: clock.ahead)[(len(clocks) - 1) // 2]
     for clock in clocks:
         difference = clock.ahead - middle.ahead
-        if abs(difference) - (clock.round_trip + middle.round_trip) / 2 > CLOCK_DIFFERENCE:
+        if abs(difference) - (clock.round_trip + middle.round_trip) / 2 > MAX_CLOCK_DIFFERENCE_SECONDS:
             direction = "ahead of" if difference > 0 else "behind"
             yield (
                 "clock-differs",
@@ -324,7 +332,7 @@ def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
     server = max(servers, key=lambda candidate: candidate.age)
     compacted = max(server.value("etcd_debugging_mvcc_compact_revision"), 0)
     revisions = server.value("etcd_debugging_mvcc_current_revision") - compacted
-    if revisions > HISTORY and (not compacted or _compacted_long_ago(server)):
+    if revisions > MAX_HISTORY_REVISIONS and (not compacted or _compacted_long_ago(server)):
         yield "history-kept", "", f"it has {revisions:,.0f} revisions"
 
 

@@ -11,7 +11,7 @@ import typing as t
 Log = t.Mapping[str, t.Any]
 
 
-def readers_of(logs: t.Mapping[str, Log]) -> dict[str, str]:
+def choose_readers(logs: t.Mapping[str, Log]) -> dict[str, str]:
     """Map each host to the host whose WAL is read for its cluster.
 
     That is the host whose WAL covers most of the requested period, among the members that were not lagging.

@@ -10,7 +10,7 @@ import datetime as dt
 import math
 import typing as t
 
-from ....module_utils._core.duration import moment_option, moment_text
+from ....module_utils._core.duration import time_option_text, time_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned, shortened, variable_option
 
@@ -22,7 +22,9 @@ _LEAVE_OTHERS = "-e etcd_restore_keys_overwrite=false"
 Data = t.Mapping[str, t.Any]
 
 
-def with_times(changes: t.Iterable[Data], others: t.Iterable[t.Sequence[float | None]]) -> t.Iterator[dict[str, t.Any]]:
+def with_median_times(
+    changes: t.Iterable[Data], others: t.Iterable[t.Sequence[float | None]]
+) -> t.Iterator[dict[str, t.Any]]:
     """Yield each change with its ``time`` set to the median of the times at which the members recorded it.
 
     The median is used because a member that was down receives the changes late. ``first`` is set to the earliest time.
@@ -37,7 +39,7 @@ def with_times(changes: t.Iterable[Data], others: t.Iterable[t.Sequence[float | 
         yield {**change, **known}
 
 
-def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
+def format_history(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
     """Format the history as a table for a terminal, followed by notes on gaps and on how to restore deleted keys.
 
     :param keys: the key prefixes that the user asked for.
@@ -67,7 +69,7 @@ def text_of(result: Data, keys: t.Sequence[str], restore: str, *, values: bool =
             "match"
         )
     lines += [
-        f"  NOT KNOWN: what was changed from {moment_text(since)} to {moment_text(until)}, for which there is no WAL"
+        f"  NOT KNOWN: what was changed from {time_text(since)} to {time_text(until)}, for which there is no WAL"
         for since, until in result["gaps"]
     ]
     if result["gaps"] == [[result["since"], result["until"]]]:
@@ -137,7 +139,7 @@ def _restore_hint(changes: t.Sequence[Data], restore: str) -> list[str]:
     if not deleted:
         return []
     change = max(deleted, key=lambda change: (change["count"], change["time"]))
-    moment = moment_option(math.floor(change.get("first", change["time"]) * 1000 - 1) / 1000)
+    moment = time_option_text(math.floor(change.get("first", change["time"]) * 1000 - 1) / 1000)
     keys = variable_option("etcd_restore_keys", [change["prefix"]])
     what = "the key" if change["count"] == 1 else f"the {change['count']:,} keys"
     return [f"  → to bring {what} back: {restore} -e etcd_restore={moment} {keys} {_LEAVE_OTHERS}"]

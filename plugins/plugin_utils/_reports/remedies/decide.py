@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-DAY = 86400.0
+DAY_SECONDS = 86400.0
 MAX_RUNS_PER_DAY = 3
 """The maximum number of automatic runs of one playbook for one cluster within a day."""
 
@@ -99,13 +99,15 @@ def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
     """
     if not remedy.automatic:
         return MIXED if "etcdClustersMixed" in remedy.alerts else AT_STAKE
-    outcomes = [attempt.outcome for attempt in _matching_attempts(remedy, attempts) if now - DAY < attempt.time <= now]
+    outcomes = [
+        attempt.outcome for attempt in _matching_attempts(remedy, attempts) if now - DAY_SECONDS < attempt.time <= now
+    ]
     if len(outcomes) < MAX_RUNS_PER_DAY:
         return ""
     return f"{remedy.playbook} has run {len(outcomes)} times within a day ({', '.join(outcomes)}), and is not run again"
 
 
-def needs_person(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
+def needs_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Return why a cluster's status needs an operator and which playbook to start with, or two empty strings.
 
     An operator is needed if the cluster has no quorum or may be split. The status is checked because alerts may arrive

@@ -18,7 +18,7 @@ import typing as t
 
 from ansible.parsing.dataloader import DataLoader
 
-from ....module_utils._machine.files import held, read_text, write_whole
+from ....module_utils._machine.files import file_lock, read_text, write_atomically
 from ..._ansible.compat import load_inventory
 from ..._ansible.hosts import known_hosts
 from ..._ansible.inventory_dir import HIDDEN
@@ -108,11 +108,11 @@ class Inventory:
         """
         directory = os.path.dirname(self._attempts_file)
         os.makedirs(directory, mode=0o700, exist_ok=True)
-        with held(os.path.join(directory, "remedies.lock")):
+        with file_lock(os.path.join(directory, "remedies.lock")):
             attempt = dataclasses.replace(attempt, inventory=os.path.basename(self.path))
             attempts = [*(other for other in self._all_attempts() if other.time != attempt.time), attempt]
             text = json.dumps([dataclasses.asdict(each) for each in attempts[-_MAX_KEPT_ATTEMPTS:]], indent=1)
-            write_whole(self._attempts_file, f"{text}\n", 0o600)
+            write_atomically(self._attempts_file, f"{text}\n", 0o600)
 
 
 def _hosts_by_cluster(path: str, loader: DataLoader) -> dict[str, list[str]]:

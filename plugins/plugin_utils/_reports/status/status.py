@@ -10,8 +10,8 @@ import dataclasses
 import math
 import typing as t
 
-from ....module_utils._backup.wal_archive.pieces import joined
-from ....module_utils._cluster.health import ServersView, row_of, view_of
+from ....module_utils._backup.wal_archive.pieces import merge_spans
+from ....module_utils._cluster.health import ServersView, combine_endpoints, member_health
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.finding import Finding, ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
@@ -21,11 +21,11 @@ from ....module_utils._machine.systemd_jobs import queued_text
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import cluster_id_history, observed_cluster_id
-from ..._pipeline.restore_source import HostBackup, backups_on, newest_snapshot, own_backups
+from ..._pipeline.restore_source import HostBackup, list_host_backups, newest_snapshot, own_backups
 from ..._planner.connected import NameAddresses, name_no_addresses
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
-from ..findings.findings import APPLIED, Server, findings_of
+from ..findings.findings import APPLIED, Server, diagnose_cluster
 from .clients import summarize_clients
 
 _MAX_SHOWN_CHANGES = 3
@@ -154,7 +154,7 @@ class ClusterStatus:
     clients: str = ""
 
 
-def _backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
+def _newest_backup(own: t.Sequence[HostBackup], now: float) -> Backup | None:
     """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot."""
     found = newest_snapshot(own, now)
     if found is None:
@@ -301,7 +301,7 @@ def _single_cluster_status(
     listed = listed_members(observed.values(), with_quorum=True)
     members = listed or listed_members(observed.values())
     statuses = [local.status for local in answers if local.status is not None]
-    view = view_of(answers)
+    view = combine_endpoints(answers)
     if view.leader_index is None:
         view = view._replace(leader_index=max((status.raft_index for status in statuses), default=0))
     cluster = next((status.cluster_id for status in statuses), "")
@@ -329,7 +329,7 @@ def _single_cluster_status(
         _unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
     ]
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
-    kept = list(backups_on(observed))
+    kept = list(list_host_backups(observed))
     identity = Identity(known_ids(cluster_id_history(observed.values())), members=tuple(names.values()))
     own = own_backups(identity, kept)[1]
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
@@ -341,21 +341,21 @@ def _single_cluster_status(
         quorum=True if listed else _quorum_without_member_list(observed, absent),
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
-        backup=_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
+        backup=_newest_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
         other_backups=sum(backup.count for pair in kept if pair not in own for backup in pair[1:]),
         backup_failed=tuple(host for host, backup in backups.items() if backup.failed),
         backup_units=tuple(
             f"{observed[host].service.name}-backup" for host, backup in backups.items() if backup.failed
         ),
         damaged=tuple(f"{path} on {host}" for host, backup in own for path in backup.damaged),
-        moments=joined(span for _host, backup in own for span in backup.moments),
+        moments=merge_spans(span for _host, backup in own for span in backup.moments),
         scheduled=any(backup.scheduled for backup in backups.values()),
         stored=max((backup.stored for backup in backups.values()), default=0.0),
         not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),
         backups_unknown=tuple(f"{host}: {backup.problem}" for host, backup in backups.items() if backup.problem),
         fullest=fullest,
         free=free,
-        findings=findings_of(name, servers),
+        findings=diagnose_cluster(name, servers),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
@@ -446,7 +446,7 @@ def _observed_row(
     status = local.status if local is not None else None
     is_other = bool(cluster) and observed_cluster_id(observed) not in ("", cluster)
     identity = status.member_id if status else "" if is_other else observed.data.member_id
-    server = row_of(member or Member(identity, name, peer_urls=()), local, view)
+    server = member_health(member or Member(identity, name, peer_urls=()), local, view)
     role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
     data = observed.data
     lost = observed.process is not None and data.held and not data.initialised

@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
-from ....module_utils._core.duration import duration_text, moment_text
+from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import size_text
 from ....module_utils._core.text import aligned
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
@@ -154,7 +154,7 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
         yield f"  stored in a repository outside the hosts: {age}"
         for since, until in reversed(status.moments):
             ago = duration_text(max(now - until, 0))
-            yield f"  point-in-time recovery is possible from {moment_text(since)} until {ago} ago"
+            yield f"  point-in-time recovery is possible from {time_text(since)} until {ago} ago"
     elif status.backups_unknown:
         yield f"  backup: not known{others}"
     elif status.scheduled:

@@ -24,7 +24,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.action import observe, plan, status
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import decode, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import raw_variables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import value_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import evaluate_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
@@ -58,7 +58,7 @@ class Calls:
         if event != "call":
             return
         code = frame.f_code
-        if code is value_of.__code__:
+        if code is evaluate_variable.__code__:
             self.evaluated[frame.f_locals["name"]] += 1
         elif code is decode.__code__:
             self.decoded[frame.f_locals["kind"].__name__] += 1

@@ -101,7 +101,7 @@ def test_issued_once(application: Application) -> None:
 
     own = application.certificate()
     assert not own.subject, "the JSON gateway would take it for a user"
-    assert certificates.names_of(own) == {"app1"}
+    assert certificates.subject_alt_names(own) == {"app1"}
     assert list(own.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value) == [
         ExtendedKeyUsageOID.CLIENT_AUTH
     ]

@@ -53,17 +53,17 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
     Members,
     collect_members,
     credentials,
+    encode_host_plan,
+    encode_host_step,
     etcdctl_environment,
     host_plan,
     is_at_once,
     is_idle,
     is_install_only,
+    list_task_files,
     peers,
-    result_of,
-    step_of,
-    tasks_of,
-    without_completion,
     without_turns,
+    without_users_and_schedule,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
@@ -135,7 +135,7 @@ def variables(theirs: t.Mapping[str, t.Any], **lists: t.Sequence[str]) -> dict[s
 def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.Any) -> Run:
     """A run with these hosts of any clusters."""
     everyone = play_hosts(hosts, known)
-    errors = gather_clusters.errors_between(everyone)
+    errors = gather_clusters.find_cluster_conflicts(everyone)
     given: dict[str, t.Any] = {"operation": "converge", "other_hosts": (), "loader": DataLoader(), **options}
 
     def unexpected(*_arguments: str) -> t.NoReturn:
@@ -148,7 +148,7 @@ def gather(host: str, hosts: t.Sequence[str], known: t.Mapping[str, t.Any], *, r
     """What a run knows of the cluster of ``host``."""
     made = run_of(hosts, known)
     name = next(one.known.cluster for one in made.hosts if one.known.host == host)
-    return gather_clusters.gather(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
+    return gather_clusters.gather_cluster(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
 
 
 def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any) -> dict[str, t.Any]:
@@ -179,14 +179,16 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **specs)))
-    assert plan_cluster.voters_after(cluster) == 2
+    assert plan_cluster.count_voters_after_run(cluster) == 2
     away = [
         AbsentHost("etcd4", "etcd4", "is unreachable", "ams"),
         AbsentHost("etcd5", "etcd5", "is unreachable", "fra"),
     ]
     sides = [dataclasses.replace(spec, datacenter="fra") for spec in cluster.specs]
     sides[2] = dataclasses.replace(sides[2], datacenter="ams", stands_by=True)
-    assert plan_cluster.voters_after(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
+    assert plan_cluster.count_voters_after_run(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, (
+        "it has no vote"
+    )
 
 
 @pytest.mark.parametrize(
@@ -215,7 +217,7 @@ def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path, monkeypatc
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
     directory = Directory(str(tmp_path), VaultLib([("default", VaultSecret(b"secret"))]))
     desired = [desired_member(member) for member in cluster.specs]
-    notes = [list(_secured_plan.keep_operator_files(directory, cluster, desired, now)) for _run in range(2)]
+    notes = [list(_secured_plan.update_operator_files(directory, cluster, desired, now)) for _run in range(2)]
     assert "were in clear text, and are now encrypted" in notes[0][0]
     assert notes[1] == []
 
@@ -353,20 +355,20 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
     known = variables(theirs, active=everyone, everyone=everyone, batch=everyone)
     cluster, made = gather("etcd1", HOSTS, known), run_of(HOSTS, known)
     if not subject:
-        plan_cluster.refuse_others(cluster, made)
+        plan_cluster.refuse_restore_of_several(cluster, made)
         return
     with pytest.raises(InvalidInput, match=f"{subject}: .* restore b, etcd"):
-        plan_cluster.refuse_others(cluster, made)
+        plan_cluster.refuse_restore_of_several(cluster, made)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        plan_cluster.refuse_others(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
+        plan_cluster.refuse_restore_of_several(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
 
     tried(
         "plugin_utils/_pipeline/plan_cluster.py",
         "To restore only etcd, add --limit etcd1,etcd3.",
-        lambda: plan_cluster.refuse_others(cluster, made),
+        lambda: plan_cluster.refuse_restore_of_several(cluster, made),
         limit,
     )
 
@@ -374,7 +376,7 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
 def test_a_cluster_to_destroy_that_does_not_exist() -> None:
     def destroy(name: str) -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
-        plan_cluster.refuse_unknown(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
+        plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
     tried("plugin_utils/_pipeline/plan_cluster.py", "Use etcd.", lambda: destroy("ectd"), lambda: destroy("etcd"))
 
@@ -462,9 +464,9 @@ def test_members_of_other_plays_count_for_replacements() -> None:
     theirs = hostvars(observe(world()), etcd1={"replace": ["node7"]})
     theirs.update(other1={"etcd_name": "node7"}, other2={})
     made = run_of(HOSTS, variables(theirs), other_hosts=("other1", "other2"))
-    assert plan_cluster.elsewhere(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
+    assert plan_cluster.list_other_member_names(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    assert plan_cluster.elsewhere(cluster, made) == ()
+    assert plan_cluster.list_other_member_names(cluster, made) == ()
 
 
 def test_a_host_must_be_one_of_those_planned_for() -> None:
@@ -505,7 +507,7 @@ def members_of(cluster: Cluster) -> Members:
 
 def host_part(desired: Desired, cluster_plan: Plan, cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
     """The plan of a host as the role gets it."""
-    return result_of(host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
+    return encode_host_plan(host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
 
 
 def planned(
@@ -686,7 +688,9 @@ def idle_plan() -> HostPlan:
 def test_only_tasks_that_a_host_needs_are_included(changes: dict[str, t.Any], tasks: list[str]) -> None:
     plan_of_host = dataclasses.replace(idle_plan(), **changes)
     assert is_idle(plan_of_host) == (not tasks)
-    assert [one["tasks"] for one in tasks_of([result_of(idle_plan()), result_of(plan_of_host)])] == tasks
+    assert [
+        one["tasks"] for one in list_task_files([encode_host_plan(idle_plan()), encode_host_plan(plan_of_host)])
+    ] == tasks
 
 
 def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
@@ -695,18 +699,22 @@ def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
     """
     rolled = planned(observe(world(formed=True)))[1]
     created = planned(observe(world()))[1]
-    turns = [(one["tasks"], one["turn"]) for one in tasks_of([*rolled.values(), *created.values()]) if "turn" in one]
+    turns = [
+        (one["tasks"], one["turn"]) for one in list_task_files([*rolled.values(), *created.values()]) if "turn" in one
+    ]
     assert turns == [("turn_together", 0), ("turn", 1), ("turn", 2)]
     by_dns = {host: {**part, "spec": {**part["spec"], "bootstrap": "dns"}} for host, part in created.items()}
-    turns = [(one["tasks"], one["turn"]) for one in tasks_of([*rolled.values(), *by_dns.values()]) if "turn" in one]
+    turns = [
+        (one["tasks"], one["turn"]) for one in list_task_files([*rolled.values(), *by_dns.values()]) if "turn" in one
+    ]
     assert turns == [("find", 0), ("turn", 1), ("turn", 2)]
 
 
 def test_an_operation_leaves_users_and_timers_alone() -> None:
     """Only the plan after a restore schedules backups, which new machines lack."""
     due = dataclasses.replace(idle_plan(), users=True, schedule={"every": "1h"})
-    assert is_idle(without_completion(due))
-    continued = without_completion(dataclasses.replace(due, round=1))
+    assert is_idle(without_users_and_schedule(due))
+    continued = without_users_and_schedule(dataclasses.replace(due, round=1))
     assert (continued.users, continued.schedule) == (False, {"every": "1h"})
 
 
@@ -835,7 +843,7 @@ def test_what_records_should_name() -> None:
 @pytest.mark.parametrize(("action", "simultaneous"), [("start", True), ("sync_files", False), ("remove", False)])
 def test_only_starting_servers_are_simultaneous(action: str, simultaneous: bool) -> None:
     turn = Turn((Step("etcd1", action, "x"), Step("etcd2", "start", "x")), "x")
-    assert step_of("etcd1", Plan("etcd", "converge", (turn,)), 0, at_once=True)["simultaneous"] is simultaneous
+    assert encode_host_step("etcd1", Plan("etcd", "converge", (turn,)), 0, at_once=True)["simultaneous"] is simultaneous
 
 
 @pytest.mark.parametrize(

@@ -74,7 +74,7 @@ def calls(inventory: Inventory) -> list[str]:
 def answer(inventory: Inventory, *names: str, cluster: str = "etcd", received: float = 0.0, check: bool = False) -> str:
     labels = [{"alertname": name, "cluster": cluster} for name in names]
     due = remedies([{"status": "firing", "labels": each} for each in labels])
-    return action.answer(inventory, due, received or time.time(), check=check).get(cluster, "")
+    return action.run_remedies(inventory, due, received or time.time(), check=check).get(cluster, "")
 
 
 def test_the_playbook_runs_beside_the_inventory_for_this_cluster_alone(inventory: Inventory) -> None:
@@ -156,8 +156,8 @@ def test_what_the_rulebook_passes_has_no_templates() -> None:
         for name, text in module["module_args"].items()
     }
     assert not [name for name, value in values.items() if "{" in str(value)]
-    assert action.decoded(values["alerts"]) == alerts
-    assert action.moment(values["received"]) == 1797822000.5
+    assert action.parse_alerts(values["alerts"]) == alerts
+    assert action.parse_timestamp(values["received"]) == 1797822000.5
 
 
 def test_alertmanager_need_not_wait_for_playbooks() -> None:
@@ -170,7 +170,7 @@ def test_alertmanager_need_not_wait_for_playbooks() -> None:
 @pytest.mark.parametrize("alerts", ["", "{}x", "[1]", '[{"labels": 1}]', "[{}]", "1"])
 def test_other_data_is_refused(alerts: str) -> None:
     with pytest.raises(InvalidInput):
-        action.decoded(alerts)
+        action.parse_alerts(alerts)
 
 
 @pytest.fixture

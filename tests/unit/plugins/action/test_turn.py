@@ -147,7 +147,7 @@ def test_certificates_are_signed_by_the_authorities_that_the_plan_was_made_with(
     directory = Directory(str(tmp_path))
     directory.apply(Update("etcd"), dt.datetime.now(dt.timezone.utc))
     digests = {kind: trust.digest for kind, trust in (directory.trusts() or {}).items()}
-    monkeypatch.setattr(f"{ActionModule.__module__}.directory_of", lambda *known: Directory(known[-1]))
+    monkeypatch.setattr(f"{ActionModule.__module__}.open_ca_directory", lambda *known: Directory(known[-1]))
     known = variables(Step("etcd1", "certify", "x"))
     known["planned"].update(certificates=["server"], certificate_names=["localhost"])
     for peers in (digests[PEERS], "another"):

@@ -14,10 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
-    make_authority,
-    to_pem,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import generate_ca, to_pem
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -40,7 +37,7 @@ def test_the_alert_for_a_certificate_ends_when_it_is_renewed(capfd: pytest.Captu
     """The timer would write the metric in its next period, up to a day later."""
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     (tmp_path / "backup.json").write_text(json.dumps({"cluster": "a", "metrics": str(tmp_path), "every": 60}))
-    authority = make_authority("etcd", dt.datetime.now(dt.timezone.utc))
+    authority = generate_ca("etcd", dt.datetime.now(dt.timezone.utc))
     options = {"path": str(tmp_path / "tls"), "files": {"server.crt": to_pem(authority.certificate)}}
     for check_mode in (True, False):
         with patch_module_args({**options, "_ansible_check_mode": check_mode}), pytest.raises(SystemExit):

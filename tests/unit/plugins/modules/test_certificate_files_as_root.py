@@ -65,7 +65,7 @@ def test_root_takes_over_the_files_that_a_release_gave_to_the_service(call: Call
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     tls, now = directory_of(SERVICE, tmp_path / "tls"), dt.datetime.now(dt.timezone.utc)
     public_key = call(tls, keys=["server"])["public_keys"]["server"]
-    authority = certificates.make_authority("etcd", now)
+    authority = certificates.generate_ca("etcd", now)
     signed = certificates.sign(authority, public_key, ["etcd1"], now)
     call(tls, files={"server.crt": signed, CA_FILE: certificates.to_pem(authority.certificate)})
     contents = {path.name: path.read_text() for path in tls.iterdir()}
@@ -172,7 +172,7 @@ def test_an_application_cannot_choose_where_metrics_are_written(call: Call, tmp_
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     application = directory_of(SERVICE, tmp_path / "app")
     (application / "backup.json").write_text(json.dumps({"cluster": "a", "metrics": str(tmp_path), "every": 60}))
-    authority = certificates.make_authority("etcd", dt.datetime.now(dt.timezone.utc))
+    authority = certificates.generate_ca("etcd", dt.datetime.now(dt.timezone.utc))
     assert call(application / "tls", files={"server.crt": certificates.to_pem(authority.certificate)})["changed"]
     assert not list(tmp_path.glob("*.prom"))
 

@@ -64,7 +64,7 @@ def test_all_changes_are_shown(root: Path, call: Call) -> None:
 
 
 def test_the_hosts_file_waits_for_dnsmasq(root: Path, call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_dedicated, "PROGRAM", str(root / "dnsmasq"))
+    monkeypatch.setattr(_dedicated, "EXECUTABLE", str(root / "dnsmasq"))
     assert call(**PRESENT, hosts="192.0.2.1 etcd1")["missing"] == "dnsmasq"
     assert not (root / "etc/hosts").exists()
 

@@ -35,7 +35,7 @@ def run_nothing(*arguments: t.Any, **options: t.Any) -> t.NoReturn:
 def test_history_names_the_share(share: str) -> None:
     defaults = {name: option.get("default") for name, option in history_info.argument_spec()["argument_spec"].items()}
     with pytest.raises(unresponsive.Unresponsive, match=share):
-        history_info.history({**defaults, "path": share, "entries": []}, run_nothing)
+        history_info.read_history({**defaults, "path": share, "entries": []}, run_nothing)
 
 
 def test_the_check_of_a_new_repository_names_the_share(share: str, tmp_path: Path) -> None:

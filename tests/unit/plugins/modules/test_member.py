@@ -26,7 +26,7 @@ def test_a_removed_member_is_among_the_last_changes(
         changed=True, before=before, after=before[:1], member=before[1], waited=0.0, warnings=[]
     )
     monkeypatch.setattr(member, "reconcile", lambda *_arguments, **_options: outcome)
-    monkeypatch.setattr(member, "cluster_client_of", mock.Mock())
+    monkeypatch.setattr(member, "create_cluster_client", mock.Mock())
     options = member.argument_spec()["argument_spec"]
     params = {name: option.get("default") for name, option in options.items()}
     module: t.Any = types.SimpleNamespace(

@@ -11,7 +11,7 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import ProcessorTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -42,8 +42,8 @@ def test_a_slow_disk_is_a_warning(
     warnings: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text, **_options: warnings.append(text))
     monkeypatch.setattr(peer_ports, "time_writes", lambda _directory: times)
-    readings = iter((ProcessorTimes(1.0, 1.0), ProcessorTimes(1.5, 1.0 + waited)))
-    monkeypatch.setattr(peer_ports, "processor_times", lambda _pid: next(readings))
+    readings = iter((CpuTimes(1.0, 1.0), CpuTimes(1.5, 1.0 + waited)))
+    monkeypatch.setattr(peer_ports, "cpu_times", lambda _pid: next(readings))
     with patch_module_args({"host": "etcd\x1b1", "peers": {}, "log_dir": "/var/lib/etcd"}), pytest.raises(SystemExit):
         peer_ports.main()
     answer: dict[str, t.Any] = json.loads(capfd.readouterr().out)

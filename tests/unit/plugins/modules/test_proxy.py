@@ -35,7 +35,7 @@ Call = t.Callable[..., Result]
 def test_started(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[t.Any] = []
 
-    def run(world: stateless.World, *words: t.Any, **options: t.Any) -> stateless.Outcome:
+    def run(world: stateless.ServiceContext, *words: t.Any, **options: t.Any) -> stateless.Outcome:
         asked.append((world.service.name, world.dry, words, options))
         return stateless.Outcome(["define"], None, "unit\n", 7)
 

@@ -16,11 +16,11 @@ import pytest
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments._background import ModuleDocFragment
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import arch_of
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import upstream_arch
 from ansible_collections.quorum.etcd.plugins.modules import release
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
-ARCH = arch_of(os.uname().machine)
+ARCH = upstream_arch(os.uname().machine)
 TOP = f"etcd-v3.6.16-linux-{ARCH}"
 NAMES = ("etcd", "etcdctl", "etcdutl")
 

@@ -19,16 +19,16 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import restore as _restore
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.candidates import Candidate
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import moment_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_time_or_none
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -40,7 +40,7 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
         return []
 
     monkeypatch.setattr(_restore, "verify_cluster", verify)
-    monkeypatch.setattr(restore, "connection_of", lambda params: params["password"])
+    monkeypatch.setattr(restore, "connection_from_params", lambda params: params["password"])
     monkeypatch.setattr(restore, "connected", lambda _urls, password, _transport: contextlib.nullcontext([password]))
 
     def verified(password: str) -> t.Any:
@@ -77,7 +77,7 @@ def test_runs_on_a_host_wait_for_each_other(tmp_path: Path, monkeypatch: pytest.
 
     monkeypatch.setattr(time, "monotonic", itertools.count(0, 600).__next__)
     with concurrent.futures.ThreadPoolExecutor(1) as threads:
-        with held(str(tmp_path)):
+        with file_lock(str(tmp_path)):
             waiting = threads.submit(enter)
             assert not concurrent.futures.wait([waiting], 0.2).done
         assert waiting.result()
@@ -89,7 +89,7 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
 ) -> None:
     """It may be all that is left, where the next restore prepares its own."""
     data = tmp_path / "etcd"
-    prepared = Path(datadir.beside(str(data)))
+    prepared = Path(datadir.staging_path(str(data)))
     (prepared / "member").mkdir(parents=True)
 
     def snapshot_of_data(_programs: object, left: str, _wal_dir: str, file: str) -> None:
@@ -97,7 +97,7 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
         Path(file).touch()
 
     monkeypatch.setattr(_restore, "snapshot_of_data", snapshot_of_data)
-    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Programs("/nowhere"))
+    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Binaries("/nowhere"))
     given = {"source": "data", "data_dir": str(data), "backups": str(prepared), "keep": True}
     params = {**dict.fromkeys(restore.argument_spec()["argument_spec"]), "identity": {}, **given}
     module: t.Any = types.SimpleNamespace(check_mode=check_mode, params=params, warn=str)
@@ -108,8 +108,8 @@ def test_data_that_a_killed_restore_has_prepared_is_not_removed(
 def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Without them, etcdutl would take the text None."""
     (tmp_path / "db").touch()
-    monkeypatch.setattr(restore, "owner_of", lambda _params: mock.Mock(**{"missing.return_value": False}))
-    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Programs("/nowhere"))
+    monkeypatch.setattr(restore, "owner_from_params", lambda _params: mock.Mock(**{"missing.return_value": False}))
+    monkeypatch.setattr(restore, "_release_binaries", lambda _module: Binaries("/nowhere"))
     monkeypatch.setattr(_restore, "prepare", lambda *_arguments, **_options: None)
     spec = restore.argument_spec()["argument_spec"]
     given = {"name": "n1", "data_dir": str(tmp_path / "etcd"), "snapshot": str(tmp_path / "db")}
@@ -157,22 +157,22 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
     data = str(tmp_path / "etcd")
 
     def run_again() -> None:
-        os.mkdir(datadir.beside(data))
-        assert _restore.place(data, "", 5.0) == [f"restore {data}"]
+        os.mkdir(datadir.staging_path(data))
+        assert _restore.move_into_place(data, "", 5.0) == [f"restore {data}"]
 
-    tried("module_utils/_backup/restore.py", "Run again.", lambda: _restore.place(data, "", 5.0), run_again)
+    tried("module_utils/_backup/restore.py", "Run again.", lambda: _restore.move_into_place(data, "", 5.0), run_again)
 
 
 def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     database = tmp_path / "member" / "snap" / "db"
     database.parent.mkdir(parents=True)
     (tmp_path / "member" / "wal").mkdir()
-    monkeypatch.setattr(_restore, "_LIMIT", 0.0)
+    monkeypatch.setattr(_restore, "_COPY_TIMEOUT_SECONDS", 0.0)
 
     def copy(written: float) -> None:
         database.touch()
         os.utime(database, (written, written))
-        _restore._copy(str(tmp_path), str(tmp_path / "member" / "wal"), str(tmp_path / "copy"))
+        _restore._copy_member_data(str(tmp_path), str(tmp_path / "member" / "wal"), str(tmp_path / "copy"))
 
     tried(
         "module_utils/_backup/restore.py",
@@ -196,11 +196,11 @@ def test_members_that_were_restored_from_different_data() -> None:
 
 def test_what_a_killed_restore_leaves_is_removed(tmp_path: Path) -> None:
     data_dir = str(tmp_path / "etcd")
-    left = Path(datadir.beside(data_dir), "partial")
+    left = Path(datadir.staging_path(data_dir), "partial")
     left.mkdir(parents=True)
-    with _restore.workplace(data_dir) as place:
+    with _restore.work_directory(data_dir) as place:
         assert os.listdir(place) == []
-        assert os.listdir(tmp_path) == [os.path.basename(datadir.beside(data_dir))]
+        assert os.listdir(tmp_path) == [os.path.basename(datadir.staging_path(data_dir))]
     assert os.listdir(tmp_path) == []
 
 
@@ -213,7 +213,7 @@ def test_the_latest_moment_may_take_long_to_restore(tmp_path: Path, monkeypatch:
         clock[0] += 500
         return Snapshot(file, "etcd", "c1", "n1", "3.6.16", 7, 5000.0, 0)
 
-    monkeypatch.setattr(restore, "snapshot_of_moment", make)
+    monkeypatch.setattr(restore, "snapshot_from_archive", make)
     monkeypatch.setattr("time.time", lambda: clock[0])
     names = ("config_dir", "release", "service", "cluster", "wal_dir")
     params: dict[str, t.Any] = {**dict.fromkeys(names, "/"), "moment": None, "source": "moment"}
@@ -235,7 +235,7 @@ def test_the_latest_moment_is_not_an_hour_old() -> None:
 
     def all_the_same() -> None:
         """A moment that somebody names is not verified."""
-        assert moment_of("1970-01-01T00:10:01Z") == 601.0
+        assert parse_time_or_none("1970-01-01T00:10:01Z") == 601.0
 
     tried(
         "modules/restore.py",
@@ -254,7 +254,7 @@ def test_two_timelines_on_a_host_are_not_chosen_between() -> None:
 
     def named(text: str, since: float, until: float) -> None:
         """A moment that somebody names is not verified, and must be in the archive."""
-        assert since <= t.cast("float", moment_of(text)) <= until
+        assert since <= t.cast("float", parse_time_or_none(text)) <= until
 
     tried(
         "modules/restore.py",
@@ -272,13 +272,13 @@ def test_a_repository_that_is_not_known(tmp_path: Path, monkeypatch: pytest.Monk
         params.update(source="restic", cluster="etcd", restic=environment)
         module = types.SimpleNamespace(params=params, check_mode=False)
         return restore._build_snapshot(
-            t.cast("t.Any", module), Programs("/nowhere"), str(tmp_path / restore.SNAPSHOT_FILE_NAME)
+            t.cast("t.Any", module), Binaries("/nowhere"), str(tmp_path / restore.SNAPSHOT_FILE_NAME)
         )
 
     def stored(_programs: object, repository: OwnBackups, cluster: str, file: str, _moment: object) -> Snapshot:
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
 
-    monkeypatch.setattr(restore, "stored_moment", stored)
+    monkeypatch.setattr(restore, "snapshot_from_repository", stored)
     monkeypatch.setattr(OwnBackups, "verified_others", lambda _self: [])
     tried(
         "modules/restore.py",

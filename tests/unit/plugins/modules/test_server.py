@@ -46,7 +46,7 @@ def params(**options: t.Any) -> dict[str, t.Any]:
 
 
 def test_defaults_are_careful() -> None:
-    request = server.request_of(params())
+    request = server.build_request(params())
     assert (request.action, request.wait_for_quorum, request.allow_downtime, request.bootstrap) == (
         "restart",
         True,
@@ -62,22 +62,24 @@ def test_options_have_the_names_of_released_versions_too() -> None:
     result = ArgumentSpecValidator(**server.server_spec()).validate({**options, **released})
     renamed = {"wait_for_quorum": False, "simultaneous": True, "transfer_to": ["infra2"], "action": "sync_files"}
     assert result.error_messages == []
-    assert server.request_of(result.validated_parameters) == server.request_of(params(**renamed))
+    assert server.build_request(result.validated_parameters) == server.build_request(params(**renamed))
 
 
 def test_where_the_data_is_follows_the_settings() -> None:
-    request = server.request_of(params(environment={"ETCD_DATA_DIR": "/data", "ETCD_WAL_DIR": "/wal"}, data_dir="/x"))
+    request = server.build_request(
+        params(environment={"ETCD_DATA_DIR": "/data", "ETCD_WAL_DIR": "/wal"}, data_dir="/x")
+    )
     assert (request.data_dir, request.wal_dir) == ("/data", "/wal")
 
 
 def test_values_of_yaml_become_what_etcd_reads() -> None:
-    request = server.request_of(params(environment={"A": True, "B": 5, "C": None, "D": "x"}))
+    request = server.build_request(params(environment={"A": True, "B": 5, "C": None, "D": "x"}))
     assert request.environment == {"A": "true", "B": "5", "C": "", "D": "x"}
 
 
 def test_secrets_join_the_bootstrap_environment_and_need_it() -> None:
     secrets = {"ETCD_DISCOVERY_PASSWORD": "hunter2"}
-    request = server.request_of(params(bootstrap_environment={"A": "1"}, bootstrap_secrets=secrets))
+    request = server.build_request(params(bootstrap_environment={"A": "1"}, bootstrap_secrets=secrets))
     assert request.bootstrap == {"A": "1", **secrets}
     validator = ArgumentSpecValidator(**server.server_spec())
     assert validator.validate({**REQUIRED, "bootstrap_secrets": secrets}).error_messages
@@ -87,15 +89,15 @@ def test_secrets_join_the_bootstrap_environment_and_need_it() -> None:
 @pytest.mark.parametrize("value", ["********-42a9", "http://VALUE_SPECIFIED_IN_NO_LOG_PARAMETER:2379"])
 def test_masked_password_is_refused(value: str) -> None:
     with pytest.raises(InvalidInput, match="a password also occurs in ETCD_DISCOVERY_TOKEN"):
-        server.request_of(params(bootstrap_environment={"A": "1", "ETCD_DISCOVERY_TOKEN": value}))
+        server.build_request(params(bootstrap_environment={"A": "1", "ETCD_DISCOVERY_TOKEN": value}))
     tried(
         "modules/server.py",
         "Use a password that is not part of a name, token, path or URL.",
-        lambda: server.request_of(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": value})),
-        lambda: server.request_of(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": "etcd-42a9"})),
+        lambda: server.build_request(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": value})),
+        lambda: server.build_request(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": "etcd-42a9"})),
     )
     secret = {"ETCD_DISCOVERY_PASSWORD": value}
-    assert server.request_of(params(bootstrap_environment={}, bootstrap_secrets=secret)).bootstrap == secret
+    assert server.build_request(params(bootstrap_environment={}, bootstrap_secrets=secret)).bootstrap == secret
 
 
 @pytest.mark.parametrize(
@@ -116,7 +118,7 @@ def test_a_member_that_has_formed_since_is_not_removed(
     monkeypatch.setattr(server, "decommission", lambda *_arguments, **_options: ["decommission"])
     monkeypatch.setattr(
         local,
-        "service_of",
+        "build_service",
         lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}),
     )
     named = {"last_index": last_index, "member_id": member_id}
@@ -137,8 +139,8 @@ def test_a_copy_of_the_data_goes_on_in_the_background(
     log.mkdir(parents=True)
     (log / "0000000000000000-0000000000000000.wal").write_bytes(b"entries")
     (tmp_path / "etcd.env").write_text(f"ETCD_DATA_DIR={present}\n{DIGEST}=x\n")
-    monkeypatch.setattr(relocation, "_mount_of", lambda path: "/other" if path.startswith(str(target)) else "/")
-    monkeypatch.setattr(relocation, "existing_directory", lambda path: path)
+    monkeypatch.setattr(relocation, "_mount_point", lambda path: "/other" if path.startswith(str(target)) else "/")
+    monkeypatch.setattr(relocation, "nearest_existing_directory", lambda path: path)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: SimpleNamespace(free=1 << 40))
 
     def update(_module: object) -> UpdateResult:
@@ -193,7 +195,7 @@ def test_data_that_a_person_has_moved_is_moved_aside(
 
     retired: list[t.Sequence[str]] = []
     monkeypatch.setattr(_datadir, "observe", observe)
-    monkeypatch.setattr(server, "places_of_data", lambda *_arguments: ("/former", None))
+    monkeypatch.setattr(server, "find_data_directories", lambda *_arguments: ("/former", None))
 
     def decommission(*arguments: t.Any, **_options: object) -> list[str]:
         retired.append(arguments[2])
@@ -202,7 +204,7 @@ def test_data_that_a_person_has_moved_is_moved_aside(
     monkeypatch.setattr(server, "decommission", decommission)
     monkeypatch.setattr(
         local,
-        "service_of",
+        "build_service",
         lambda *_arguments: mock.Mock(**{"seen.return_value.main_pid": 0}),
     )
     given = {"member_id": member_id, "last_index": 0, "data_dir": "/new"}
@@ -217,7 +219,7 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
     context = mock.Mock(data=lambda _path, _wal: data)
     context.service.observed.return_value = ObservedService("etcd", exists=True)
     context.files.observed.return_value = ObservedFiles()
-    monkeypatch.setattr(server, "places_of_data", lambda *_args: ("/var/lib/etcd/default", None))
+    monkeypatch.setattr(server, "find_data_directories", lambda *_args: ("/var/lib/etcd/default", None))
     retired: list[t.Sequence[str]] = []
 
     def decommission(

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.modules import snapshot
 
@@ -22,7 +22,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
 ) -> None:
     """One that cannot be reported is a backup all the same."""
     taken = Snapshot("/srv/a.db", "a", "c1", "n1", "3.6.16", 7, 500, 3)
-    monkeypatch.setattr(snapshot, "programs_for", lambda _params: Programs("/nowhere"))
+    monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
     monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     (tmp_path / "backup.json").write_text(
         json.dumps({"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60})
@@ -49,7 +49,7 @@ def test_a_snapshot_that_is_not_in_the_repository_is_copied_all_the_same(
     for name in ("a.db", "a.db.json"):
         (tmp_path / name).touch()
     (tmp_path / "fetched").mkdir()
-    monkeypatch.setattr(snapshot, "programs_for", lambda _params: Programs("/nowhere"))
+    monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
     monkeypatch.setattr(snapshot, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True}
     restic = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "none")}

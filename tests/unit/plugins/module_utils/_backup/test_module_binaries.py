@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import programs_for
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import module_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 def test_programs_that_are_not_installed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     def programs(**options: t.Any) -> None:
         spec = ArgumentSpec({}, connection_spec(), backups_spec())
-        found = programs_for(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
+        found = module_binaries(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
         assert found.path("etcdctl") == str(tmp_path / "etcdctl")
 
     monkeypatch.setenv("PATH", "")

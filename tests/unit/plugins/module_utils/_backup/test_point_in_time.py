@@ -18,11 +18,11 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup import point_in_time as _moment
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import (
-    able_to_read,
     choose_replay,
-    stored_moment,
+    compatible_binaries,
+    snapshot_from_repository,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Chain, Piece
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
@@ -45,7 +45,7 @@ class Repository:
 def test_the_newest_snapshot_is_restored_without_a_log_that_cannot_be_read(tmp_path: Path) -> None:
     repository: t.Any = Repository()
     file = tmp_path / "restore.db"
-    restored = stored_moment(Programs("/nowhere"), repository, "etcd", str(file))
+    restored = snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(file))
     assert (file.read_bytes(), restored.time) == (b"x", 5.0)
     assert restored.problem == "without the log since then: restic restore failed: no space left on device."
 
@@ -59,14 +59,14 @@ def test_a_log_that_ends_before_the_newest_snapshot_does_not_replace_it(
     monkeypatch.setattr(repository, "fetch_logs", lambda *_arguments: [tempfile.mkdtemp(dir=tmp_path)])
     monkeypatch.setattr(_moment, "_stored_replay", lambda *_arguments: types.SimpleNamespace(index=4))
     monkeypatch.setattr(_moment, "_write_snapshot", lambda *_arguments: made)
-    restored = stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
+    restored = snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"))
     assert (restored.revision, restored.problem) == (7, "without the log since then: it ends before the snapshot")
 
 
 def test_a_moment_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
     repository: t.Any = Repository()
     with pytest.raises(SnapshotError, match=r"has no WAL archive from which .* no space left on device"):
-        stored_moment(Programs("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
+        snapshot_from_repository(Binaries("/nowhere"), repository, "etcd", str(tmp_path / "restore.db"), 6.0)
 
 
 def test_the_latest_state_is_not_that_before_a_restore(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -93,19 +93,21 @@ def release(directory: Path, version: str) -> Path:
 
 
 def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp_path: Path) -> None:
-    present = Programs(str(release(tmp_path / "3.6.16", "3.6.16")))
+    present = Binaries(str(release(tmp_path / "3.6.16", "3.6.16")))
     for readable in ("3.6.20", "3.5.35", ""):
-        assert able_to_read(present, readable) is present
+        assert compatible_binaries(present, readable) is present
     with pytest.raises(Refused) as caught:
-        able_to_read(present, "3.7.3")
+        compatible_binaries(present, "3.7.3")
     needs = caught.value.details["needs"]
     assert needs == {"release": str(tmp_path / "3.7.3"), "version": "3.7.3"}
 
     def install() -> None:
         release(Path(needs["release"]), "3.7.3")
-        assert able_to_read(present, "3.7.3").directory == needs["release"]
+        assert compatible_binaries(present, "3.7.3").directory == needs["release"]
 
-    tried("module_utils/_backup/point_in_time.py", "Install it.", lambda: able_to_read(present, "3.7.3"), install)
+    tried(
+        "module_utils/_backup/point_in_time.py", "Install it.", lambda: compatible_binaries(present, "3.7.3"), install
+    )
 
 
 @pytest.mark.parametrize(
@@ -121,7 +123,7 @@ def test_where_programs_are_not_in_a_directory_of_their_version(
 ) -> None:
     """They are those of an image, or of a package."""
     monkeypatch.setenv("PATH", str(tmp_path))
-    present = Programs(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
+    present = Binaries(str(release(tmp_path / "etcd" / "programs" / "sha256-1", "3.6.16")), image=image)
     with pytest.raises(Refused, match=r"from etcd 3\.7\.3, which etcd 3\.6\.16 cannot read") as caught:
-        able_to_read(present, "3.7.3")
+        compatible_binaries(present, "3.7.3")
     assert caught.value.details["needs"]["release"] == former

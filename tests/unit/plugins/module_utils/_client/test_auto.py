@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import auto as _auto
 from ansible_collections.quorum.etcd.plugins.module_utils._client.auto import AutoTransport, check_certificate
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import response_error
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, LibraryMissing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ClientError,
@@ -84,7 +84,7 @@ def fakes(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def refusal(status: int, body: str) -> ClientError:
-    return error_of("https://h:2379", "Some/Call", status, body)
+    return response_error("https://h:2379", "Some/Call", status, body)
 
 
 def test_gateway_is_used_if_it_works() -> None:
@@ -180,8 +180,8 @@ def test_only_reads_are_repeated_if_the_gateway_loses_its_server(reason: str) ->
     """This is all that etcd 3.4 says if the server rejects the certificate of its gateway."""
     endpoint, body = "https://etcd1:2379", f'{{"code":14,"message":"{reason}"}}'
     transport = AutoTransport(endpoint, Connection())
-    failing["Gateway"] = error_of(endpoint, "Cluster/MemberAdd", 503, body)
+    failing["Gateway"] = response_error(endpoint, "Cluster/MemberAdd", 503, body)
     with pytest.raises(Unavailable):
         transport.call("Cluster/MemberAdd", {})
-    failing["Gateway"] = error_of(endpoint, "Maintenance/Status", 503, body)
+    failing["Gateway"] = response_error(endpoint, "Maintenance/Status", 503, body)
     assert transport.call("Maintenance/Status", {}) == {"by": "Grpc"}

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import client as _client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
-from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint, on_any
+from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint, request_from_any
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     InvalidInput,
@@ -87,7 +87,7 @@ def test_server_of_another_cluster_is_not_changed() -> None:
     right = Client(meant.transport("n1"), "c1")
     assert right.put(b"k", b"v")
     assert check_endpoint(right).healthy
-    assert on_any([client, right], lambda one: one.get(b"k")) is not None
+    assert request_from_any([client, right], lambda one: one.get(b"k")) is not None
     tried(
         "module_utils/_client/client.py",
         "Use client URLs of that cluster's members, and check what they resolve to on this host.",
@@ -202,7 +202,7 @@ def test_writes_at_once() -> None:
 
 def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_client, "MAX_KEYS", 3)
-    monkeypatch.setattr(_client, "_PAGE", 2)
+    monkeypatch.setattr(_client, "_FIRST_PAGE_KEYS", 2)
     cluster = FakeCluster()
     client = cluster.client("n1")
     for number in range(4):
@@ -222,7 +222,7 @@ def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch
 
 def test_large_values_are_refused_before_all_are_read(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_client, "MAX_VALUE_BYTES", 1 << 20)
-    monkeypatch.setattr(_client, "_PAGE", 1)
+    monkeypatch.setattr(_client, "_FIRST_PAGE_KEYS", 1)
     cluster = FakeCluster()
     client = cluster.client("n1")
     for number in range(4):

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
     ClusterClient,
     check_endpoint,
     check_endpoints,
-    on_any,
+    request_from_any,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     ForVoters,
@@ -270,14 +270,14 @@ def test_on_any() -> None:
     cluster = FakeCluster()
     cluster.members["n1"].up = False
     clients = [cluster.client(name) for name in ("n1", "n2", "n3")]
-    assert on_any(clients, lambda client: client.status().member_id) == "a2"
+    assert request_from_any(clients, lambda client: client.status().member_id) == "a2"
     cluster.users = {"root": "p"}
     with pytest.raises(Unauthenticated, match="n2"):
-        on_any(clients, lambda client: client.get(b"k"))
+        request_from_any(clients, lambda client: client.get(b"k"))
     cluster.users = {}
     cluster.members["n2"].up = False
     with pytest.raises(Unavailable, match="n3"):
-        on_any(clients, lambda client: client.get(b"k"))
+        request_from_any(clients, lambda client: client.get(b"k"))
 
 
 def test_on_any_but_one_with_a_wrong_certificate() -> None:
@@ -289,16 +289,16 @@ def test_on_any_but_one_with_a_wrong_certificate() -> None:
             raise Unauthenticated("n1 has a certificate that is not trusted.")
         return client.status().member_id
 
-    assert on_any(clients, request) == "a2"
+    assert request_from_any(clients, request) == "a2"
     cluster.members["n2"].up = cluster.members["n3"].up = False
     with pytest.raises(Unauthenticated, match="n1"):
-        on_any(clients, request)
+        request_from_any(clients, request)
 
 
 def test_on_any_but_a_learner() -> None:
     cluster = FakeCluster()
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
     learner, voter = cluster.client("n4"), cluster.client("n1")
-    assert on_any([learner, voter], lambda client: client.get(b"k")) is None
+    assert request_from_any([learner, voter], lambda client: client.get(b"k")) is None
     with pytest.raises(ForVoters, match="Ask a voting member"):
-        on_any([learner], lambda client: client.get(b"k"))
+        request_from_any([learner], lambda client: client.get(b"k"))

@@ -23,8 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import (
     GatewayTransport,
     _connection_error,
-    error_of,
     gateway_path,
+    response_error,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
@@ -91,7 +91,7 @@ def test_recorded_versions() -> None:
 @pytest.mark.parametrize("version", RECORDED)
 def test_recorded_errors(version: str, case: str) -> None:
     answer = RECORDED[version][case]
-    error = error_of("http://h:2379", "Some/Call", answer["status"], answer["body"])
+    error = response_error("http://h:2379", "Some/Call", answer["status"], answer["body"])
     assert error.__class__ is KINDS[case]
     assert "http://h:2379" in error.message
     assert "Some/Call" in error.message
@@ -103,9 +103,11 @@ def test_recorded_errors(version: str, case: str) -> None:
 @pytest.mark.parametrize("version", RECORDED)
 def test_unknown_call_has_a_remedy(version: str) -> None:
     answer = RECORDED[version]["no such rpc"]
-    assert "enable-grpc-gateway" in error_of("http://h:2379", "Some/Call", answer["status"], answer["body"]).remedy
+    assert (
+        "enable-grpc-gateway" in response_error("http://h:2379", "Some/Call", answer["status"], answer["body"]).remedy
+    )
     unknown = RECORDED[version]["member unknown"]
-    assert error_of("http://h:2379", "Some/Call", unknown["status"], unknown["body"]).remedy == ""
+    assert response_error("http://h:2379", "Some/Call", unknown["status"], unknown["body"]).remedy == ""
 
 
 @pytest.mark.parametrize(
@@ -136,7 +138,7 @@ def test_unknown_call_has_a_remedy(version: str) -> None:
     ],
 )
 def test_other_errors(status: int, body: str, kind: type[ClientError], reason: str, remedy: str) -> None:
-    error = error_of("http://h:2379", "Some/Call", status, body)
+    error = response_error("http://h:2379", "Some/Call", status, body)
     assert error.__class__ is kind
     assert reason in error.details["reason"]
     assert remedy in error.remedy

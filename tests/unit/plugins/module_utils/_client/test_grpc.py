@@ -18,7 +18,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import grpc as _grpc
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import error_of
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import response_error
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import grpc_error
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection, LibraryMissing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
@@ -83,7 +83,7 @@ def test_failures(code: int, details: str, kind: type[ClientError]) -> None:
     "details", ["etcdserver: permission denied", "etcdserver: not leader", "etcdserver: no leader"]
 )
 def test_grpc_errors_have_the_same_classes_as_gateway_errors(code: int, details: str) -> None:
-    through = error_of("http://h:2379", "Some/Call", 400, f'{{"code": {code}, "message": "{details}"}}')
+    through = response_error("http://h:2379", "Some/Call", 400, f'{{"code": {code}, "message": "{details}"}}')
     direct = grpc_error("http://h:2379", "Some/Call", code, details, 2.0)
     assert (type(direct), str(direct), direct.details) == (type(through), str(through), through.details)
 

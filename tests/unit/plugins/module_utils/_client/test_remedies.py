@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import
     NO_PASSWORD,
     WRONG_PASSWORD,
     GatewayTransport,
-    error_of,
+    response_error,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
@@ -34,7 +34,7 @@ MIB = 2**20
 
 
 def refuse(message: str, *, code: int = 3, status: int = 400) -> t.NoReturn:
-    raise error_of("https://h:2379", "KV/Put", status, json.dumps({"code": code, "message": message}))
+    raise response_error("https://h:2379", "KV/Put", status, json.dumps({"code": code, "message": message}))
 
 
 # --- logins ---
@@ -54,7 +54,7 @@ def put(*, user: str = "", password: str = "", common_name: str = "", over: str 
     """As a server with authentication and ``client-cert-auth`` allows it to these users."""
     if common_name and over == "gateway":
         reason = "CommonName of client sending a request against gateway will be ignored and not used as expected"
-        raise error_of("https://h:2379", "KV/Put", 400, reason)
+        raise response_error("https://h:2379", "KV/Put", 400, reason)
     if user and USERS[user].password is None:
         refuse(f"auth: authentication failed, {NO_PASSWORD}")
     if user and USERS[user].password != password:
@@ -230,7 +230,7 @@ def test_a_gateway_that_cannot_reach_its_server() -> None:
 def test_a_server_without_such_a_call() -> None:
     def ask(*, port: int = 2379, version: str = "3.6", gateway: bool = True) -> None:
         if port != 2379 or version < "3.5" or not gateway:
-            raise error_of(f"http://h:{port}", "Maintenance/Downgrade", 404, "404 page not found\n")
+            raise response_error(f"http://h:{port}", "Maintenance/Downgrade", 404, "404 page not found\n")
 
     states: tuple[dict[str, t.Any], ...] = ({"port": 2380}, {"version": "3.4"}, {"gateway": False})
     for state in states:

@@ -12,9 +12,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import (
     ClusterHealth,
-    health_of,
-    obstacles,
-    successor,
+    assess_health,
+    choose_leader,
+    switchover_obstacles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 def judged(cluster: FakeCluster, *names: str, whole: bool = True) -> ClusterHealth:
     urls = [cluster.members[name].url for name in names or ("n1",)]
     observed_cluster = ClusterClient(urls, cluster.connect, whole=whole).observe()
-    return health_of(*observed_cluster)
+    return assess_health(*observed_cluster)
 
 
 def roles(now: ClusterHealth) -> dict[str, str]:
@@ -107,7 +107,7 @@ def test_unstarted_voter_counts_for_the_quorum() -> None:
 def test_alarms(alarm: Alarm, healthy: bool) -> None:
     observed = ClusterClient(["http://n1.example:2379"], FakeCluster().connect).observe()
     raised = [dataclasses.replace(one, alarms=(alarm,)) for one in observed.observed]
-    now = health_of(raised, observed.members)
+    now = assess_health(raised, observed.members)
     assert (now.has_quorum, now.healthy) == (True, healthy)
     assert now.alarms == (alarm,), "reported once"
     assert now.rows[1].alarms == ((alarm.kind,) if alarm.member_id else ())
@@ -123,7 +123,7 @@ def test_two_clusters() -> None:
         return (other if "x1" in endpoint else one).connect(endpoint)
 
     observed_cluster = ClusterClient(["http://n1.example:2379", "http://x1.example:2379"], connect).observe()
-    now = health_of(observed_cluster.observed, observed_cluster.members)
+    now = assess_health(observed_cluster.observed, observed_cluster.members)
     assert (now.cluster_id, now.has_quorum, now.healthy, now.complete) == ("c1", True, False, False)
     assert now.problems == ("http://x1.example:2379 belongs to cluster c2, not to c1.",)
     assert roles(now) == {"n1": "leader"}
@@ -149,7 +149,7 @@ def test_leader_of_the_highest_term() -> None:
     observed_cluster = ClusterClient([member.url for member in cluster.members.values()], cluster.connect).observe()
     cluster.leader, cluster.term = "n3", 3
     newer = ClusterClient([cluster.members["n3"].url], cluster.connect, whole=False).observe()
-    now = health_of([*observed_cluster.observed[:2], *newer.observed], observed_cluster.members)
+    now = assess_health([*observed_cluster.observed[:2], *newer.observed], observed_cluster.members)
     assert now.leader is not None
     assert now.leader.name == "n3"
 
@@ -158,7 +158,7 @@ def test_leader_of_the_highest_term() -> None:
 
 
 def chosen(cluster: FakeCluster, **desired: str) -> str:
-    row = successor(judged(cluster), **desired)
+    row = choose_leader(judged(cluster), **desired)
     return "" if row is None else row.name
 
 
@@ -221,8 +221,8 @@ def test_no_successor() -> None:
     tried(
         "module_utils/_cluster/health.py",
         "Use client URLs of its voters as endpoints, and start those that are down.",
-        lambda: successor(judged(learner, "n4"), away_from="n1"),
-        lambda: successor(judged(learner, "n2"), away_from="n1"),
+        lambda: choose_leader(judged(learner, "n4"), away_from="n1"),
+        lambda: choose_leader(judged(learner, "n2"), away_from="n1"),
     )
 
 
@@ -235,16 +235,16 @@ def test_ambiguous_member_name() -> None:
     cluster.leader = "same"
     observed_cluster = ClusterClient(["http://same.example:2379"], cluster.connect).observe()
     with pytest.raises(InvalidInput, match="More than one"):
-        successor(health_of(observed_cluster.observed, observed_cluster.members), to="same")
+        choose_leader(assess_health(observed_cluster.observed, observed_cluster.members), to="same")
 
 
 def test_what_keeps_votes_from_members() -> None:
     cluster = FakeCluster()
-    assert obstacles(judged(cluster), ["a2", "a3"]) == []
+    assert switchover_obstacles(judged(cluster), ["a2", "a3"]) == []
     cluster.members["n1"].raft_index = 5000
     cluster.members["n3"].up = False
     cluster.alarms = [Alarm("a9", "NOSPACE")]  # of a member that was removed: it still stops all writes
-    found = obstacles(judged(cluster), ["a2", "a3", "a4"])
+    found = switchover_obstacles(judged(cluster), ["a2", "a3", "a4"])
     assert found[0] == "a9 has the alarm NOSPACE"
     assert found[1].startswith("n2 is 4,9")
     assert found[2].startswith("n3 is not healthy (")

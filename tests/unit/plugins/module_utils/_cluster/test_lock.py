@@ -12,8 +12,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import (
     CALL_TIMEOUT_SECONDS,
     KEY,
-    RENEW,
-    TTL,
+    RENEW_INTERVAL_SECONDS,
+    TTL_SECONDS,
     Lock,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated, Unreachable
@@ -59,7 +59,7 @@ def test_a_lock_expires_before_its_lease(scene: Scene) -> None:
     killed, waiting = scene.lock("killed"), scene.lock("next")
     killed.take(scene.clients())
     assert waiting.take(scene.clients()) == "killed"
-    scene.time += TTL - 1
+    scene.time += TTL_SECONDS - 1
     assert waiting.take(scene.clients()) == "killed"
     scene.time += 1
     assert not killed.held
@@ -71,7 +71,7 @@ def test_a_lock_expires_before_its_lease(scene: Scene) -> None:
 def test_a_renewed_lock_does_not_expire(scene: Scene) -> None:
     running, waiting = scene.lock("running"), scene.lock("next")
     running.take(scene.clients())
-    for _second in range(3 * TTL):
+    for _second in range(3 * TTL_SECONDS):
         assert waiting.take(scene.clients()) == "running"
         scene.time += 1
         running.renew()
@@ -91,7 +91,7 @@ def test_renew(scene: Scene) -> None:
     before = scene.cluster.leased[KEY]
     lock.renew()
     assert scene.cluster.leased[KEY] == before
-    scene.time += RENEW + 1
+    scene.time += RENEW_INTERVAL_SECONDS + 1
     lock.renew()
     assert scene.cluster.leased[KEY] != before
     scene.clients()[0].lease_revoke(before)
@@ -103,10 +103,10 @@ def test_renew(scene: Scene) -> None:
 def test_renew_retries_after_a_failure(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
-    scene.time += RENEW + 1
+    scene.time += RENEW_INTERVAL_SECONDS + 1
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     lock.renew()
-    scene.time += RENEW + 1
+    scene.time += RENEW_INTERVAL_SECONDS + 1
     lock.renew()
     lock.release()
     assert KEY not in scene.cluster.keys
@@ -115,7 +115,7 @@ def test_renew_retries_after_a_failure(scene: Scene) -> None:
 def test_lock_is_not_held_after_a_long_pause(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
-    scene.time += TTL - CALL_TIMEOUT_SECONDS
+    scene.time += TTL_SECONDS - CALL_TIMEOUT_SECONDS
     assert not lock.held
     assert lock.take(scene.clients()) == ""
     assert lock.held
@@ -126,7 +126,7 @@ def test_lock_is_lost_to_another_run_after_it_expired(scene: Scene) -> None:
     lock.take(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
     assert other.take(scene.clients()) == ""
-    scene.time += RENEW
+    scene.time += RENEW_INTERVAL_SECONDS
     lock.renew()
     assert (lock.held, other.held) == (False, True)
     assert lock.take(scene.clients()) == "etcd2"
@@ -138,7 +138,7 @@ def test_renew_takes_an_expired_lock_again(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
     scene.clients()[0].lease_revoke(scene.cluster.leased[KEY])
-    scene.time += TTL
+    scene.time += TTL_SECONDS
     assert not lock.held
     lock.renew()
     assert lock.held
@@ -147,12 +147,12 @@ def test_renew_takes_an_expired_lock_again(scene: Scene) -> None:
 def test_renew_after_a_lost_answer(scene: Scene) -> None:
     lock, other = scene.lock("etcd1"), scene.lock("etcd2")
     lock.take(scene.clients())
-    scene.time += RENEW
+    scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.loses.append("KV/Txn")
     lock.renew()
     assert lock.held
     assert other.take(scene.clients()) == "etcd1"
-    scene.time += TTL - RENEW
+    scene.time += TTL_SECONDS - RENEW_INTERVAL_SECONDS
     lock.renew()
     assert lock.held
 
@@ -160,11 +160,11 @@ def test_renew_after_a_lost_answer(scene: Scene) -> None:
 def test_take_after_all_answers_were_lost(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
-    scene.time += RENEW
+    scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.loses += ["KV/Txn"]
     scene.cluster.hangs += ["KV/Txn"] * 2
     lock.renew()
-    scene.time += RENEW
+    scene.time += RENEW_INTERVAL_SECONDS
     lock.renew()
     assert lock.held
     lock.release()
@@ -203,7 +203,7 @@ def test_renew_only_when_due(scene: Scene) -> None:
     lock.take(scene.clients())
     asked = len(scene.cluster.asked)
     for _observe in range(10):
-        scene.time += RENEW / 20
+        scene.time += RENEW_INTERVAL_SECONDS / 20
         lock.renew()
     assert len(scene.cluster.asked) == asked
 
@@ -211,7 +211,7 @@ def test_renew_only_when_due(scene: Scene) -> None:
 def test_failed_renewal_is_not_retried_at_once(scene: Scene) -> None:
     lock = scene.lock("etcd1")
     lock.take(scene.clients())
-    scene.time += RENEW
+    scene.time += RENEW_INTERVAL_SECONDS
     scene.cluster.hangs += ["Lease/LeaseGrant"] * 3
     lock.renew()
     asked = len(scene.cluster.asked)
@@ -232,5 +232,5 @@ def test_lease_counts_from_its_request(scene: Scene, monkeypatch: pytest.MonkeyP
     lock = scene.lock("etcd1")
     begun = scene.time
     lock.take(scene.clients())
-    scene.time = begun + TTL - CALL_TIMEOUT_SECONDS
+    scene.time = begun + TTL_SECONDS - CALL_TIMEOUT_SECONDS
     assert not lock.held

@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step i
     DONE,
     DesiredMember,
     decide,
-    desired_of,
     explain,
+    parse_desired_member,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
@@ -242,7 +242,7 @@ def test_permanent_rejections_are_not_explained() -> None:
 
 
 def desired_by(state: str, **options: t.Any) -> DesiredMember:
-    return desired_of({"state": state, "peer_urls": None, "id": None, **options})
+    return parse_desired_member({"state": state, "peer_urls": None, "id": None, **options})
 
 
 def test_desired_by() -> None:

@@ -88,9 +88,9 @@ def test_gate(
 def test_members_that_share_a_name_stay_apart_for_one_that_joins() -> None:
     """A member is to be renamed, and a new one gets its former name."""
     members = [Member("1", "etcd1", ("u1",)), Member("2", "etcd2", ("u2",)), Member("3", "", ("u3",))]
-    assert membership.joined_cluster(members, "3", "etcd3") == "etcd1=u1,etcd2=u2,etcd3=u3"
-    assert membership.joined_cluster(members, "3", "etcd2") == "etcd1=u1,2=u2,etcd2=u3"
-    assert membership.joined_cluster(members, "", "") == "etcd1=u1,etcd2=u2,3=u3"
+    assert membership.initial_cluster_for_join(members, "3", "etcd3") == "etcd1=u1,etcd2=u2,etcd3=u3"
+    assert membership.initial_cluster_for_join(members, "3", "etcd2") == "etcd1=u1,2=u2,etcd2=u3"
+    assert membership.initial_cluster_for_join(members, "", "") == "etcd1=u1,etcd2=u2,3=u3"
 
 
 @given(

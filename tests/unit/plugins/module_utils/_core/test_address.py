@@ -7,14 +7,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.address import (
+    addresses_overlap,
     certificate_name,
-    host_of,
-    ip_of,
     is_loopback,
-    meet,
-    password_of,
-    shown,
-    unreachable,
+    parse_ip,
+    unreachable_reason,
+    url_host,
+    url_password,
+    without_credentials,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
     ],
 )
 def test_ip_of(text: str, expected: str | None) -> None:
-    found = ip_of(text)
+    found = parse_ip(text)
     assert (None if found is None else str(found)) == expected
 
 
@@ -52,8 +52,8 @@ def test_ip_of(text: str, expected: str | None) -> None:
     ],
 )
 def test_passwords_in_urls(url: str, text: str, password: str) -> None:
-    assert shown(url) == text
-    assert password_of(url) == password
+    assert without_credentials(url) == text
+    assert url_password(url) == password
 
 
 @pytest.mark.parametrize(
@@ -102,12 +102,12 @@ def test_is_loopback(host: str, expected: bool) -> None:
     ],
 )
 def test_unreachable(host: str, alone: bool, problem: str) -> None:
-    assert unreachable(host, alone=alone) == problem
+    assert unreachable_reason(host, alone=alone) == problem
 
 
 def test_a_name_as_dns_has_it() -> None:
     def check(host: str) -> None:
-        problem, separator, remedy = unreachable(host).partition(". ")
+        problem, separator, remedy = unreachable_reason(host).partition(". ")
         if problem:
             raise QuorumError(problem + separator, remedy=remedy)
 
@@ -131,7 +131,7 @@ def test_a_name_as_dns_has_it() -> None:
     ],
 )
 def test_host_of(url: str, host: str) -> None:
-    assert host_of(url) == host
+    assert url_host(url) == host
 
 
 @pytest.mark.parametrize(
@@ -149,8 +149,8 @@ def test_host_of(url: str, host: str) -> None:
     ],
 )
 def test_meet(one: str, other: str, expected: bool) -> None:
-    assert meet(one, other) is expected
-    assert meet(other, one) is expected
+    assert addresses_overlap(one, other) is expected
+    assert addresses_overlap(other, one) is expected
 
 
 @pytest.mark.parametrize(

@@ -9,11 +9,11 @@ import time
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import (
-    epoch_of,
-    moment_before,
-    moment_of,
-    moment_option,
-    moment_text,
+    parse_point_in_time,
+    parse_time,
+    parse_time_or_none,
+    time_option_text,
+    time_text,
 )
 
 
@@ -34,8 +34,8 @@ def test_times_without_a_zone_are_local(monkeypatch: pytest.MonkeyPatch, text: s
     monkeypatch.setenv("TZ", "XYZ+1")  # POSIX: one hour behind UTC
     time.tzset()
     try:
-        assert moment_of(text) == expected
-        assert moment_text(7200.0) == "1970-01-01 01:00:00 XYZ (1970-01-01 02:00:00 UTC)"
+        assert parse_time_or_none(text) == expected
+        assert time_text(7200.0) == "1970-01-01 01:00:00 XYZ (1970-01-01 02:00:00 UTC)"
     finally:
         monkeypatch.undo()
         time.tzset()
@@ -46,20 +46,20 @@ def test_times_that_clocks_showed_twice_or_never_are_errors(monkeypatch: pytest.
     monkeypatch.setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")
     time.tzset()
     try:
-        assert moment_of("2026-10-25 01:59") == moment_of("2026-10-24 23:59Z")
-        assert moment_of("2026-10-25 03:00") == moment_of("2026-10-25 02:00Z")
+        assert parse_time_or_none("2026-10-25 01:59") == parse_time_or_none("2026-10-24 23:59Z")
+        assert parse_time_or_none("2026-10-25 03:00") == parse_time_or_none("2026-10-25 02:00Z")
         with pytest.raises(ValueError, match=r"occurs twice .* write 2026-10-25T00:30:00Z or 2026-10-25T01:30:00Z"):
-            moment_of("2026-10-25 02:30")
-        assert moment_of("2026-10-25 02:30+02:00") == moment_of("2026-10-25T00:30:00Z")
+            parse_time_or_none("2026-10-25 02:30")
+        assert parse_time_or_none("2026-10-25 02:30+02:00") == parse_time_or_none("2026-10-25T00:30:00Z")
         with pytest.raises(ValueError, match="2026-03-29 02:30 does not exist in local time"):
-            moment_of("2026-03-29 02:30")
+            parse_time_or_none("2026-03-29 02:30")
         for moment, text in (
-            (epoch_of("2026-10-24T23:59:59.5Z"), "2026-10-25T01:59:59.500"),
-            (epoch_of("2026-10-25T00:30:00Z"), "2026-10-25T00:30:00.000Z"),
-            (epoch_of("2026-10-25T01:30:00Z"), "2026-10-25T01:30:00.000Z"),
+            (parse_time("2026-10-24T23:59:59.5Z"), "2026-10-25T01:59:59.500"),
+            (parse_time("2026-10-25T00:30:00Z"), "2026-10-25T00:30:00.000Z"),
+            (parse_time("2026-10-25T01:30:00Z"), "2026-10-25T01:30:00.000Z"),
         ):
-            assert moment_option(moment) == text
-            assert moment_of(text) == moment
+            assert time_option_text(moment) == text
+            assert parse_time_or_none(text) == moment
     finally:
         monkeypatch.undo()
         time.tzset()
@@ -78,12 +78,12 @@ def test_times_that_clocks_showed_twice_or_never_are_errors(monkeypatch: pytest.
 def test_a_number_needs_a_unit(text: str, instead: str) -> None:
     """It used to be taken for seconds since 1970, so that all of a log was read."""
     with pytest.raises(ValueError, match=f"^{text} has no unit. Write {instead}"):
-        moment_before(text, 1_797_821_713.8)
-    assert moment_before("1797821713.8", 0.0) == 1_797_821_713.8
-    assert moment_before("2h", 7300.0) == 100.0
+        parse_point_in_time(text, 1_797_821_713.8)
+    assert parse_point_in_time("1797821713.8", 0.0) == 1_797_821_713.8
+    assert parse_point_in_time("2h", 7300.0) == 100.0
 
 
 def test_what_is_no_time_is_an_error() -> None:
-    assert epoch_of("1970-01-01 01:00 UTC") == 3600.0
+    assert parse_time("1970-01-01 01:00 UTC") == 3600.0
     with pytest.raises(ValueError, match="'yesterday' is not a time such as 2026-12-21 14:05"):
-        epoch_of("yesterday")
+        parse_time("yesterday")

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import (
     Identity,
     known_ids,
-    own_among,
+    matching_identities,
     peer_addresses,
 )
 
@@ -62,4 +62,4 @@ def test_the_backups_of_a_cluster_are_found_among_others(cluster: Identity, ids:
         Identity(("c3", "c2"), ("10.0.0.1:2380",), ("n1", "n2")),
         Identity(("c2", "c1"), (), ("n1",)),
     ]
-    assert sorted(sorted(one.ids) for one in own_among(cluster, kept)) == sorted(map(sorted, ids))
+    assert sorted(sorted(one.ids) for one in matching_identities(cluster, kept)) == sorted(map(sorted, ids))

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import damage
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import find_damage_message
 
 START = '{"level":"info","msg":"starting etcd"}'
 
@@ -25,8 +25,8 @@ START = '{"level":"info","msg":"starting etcd"}'
     ],
 )
 def test_damage_is_found(line: str) -> None:
-    assert damage([START, line, START]) in line
-    assert damage([START, line, START])
+    assert find_damage_message([START, line, START]) in line
+    assert find_damage_message([START, line, START])
 
 
 @pytest.mark.parametrize(
@@ -42,4 +42,4 @@ def test_damage_is_found(line: str) -> None:
     ],
 )
 def test_other_failures_are_not_damage(line: str) -> None:
-    assert damage([START, line]) == ""
+    assert find_damage_message([START, line]) == ""

@@ -442,15 +442,15 @@ def test_restored_data_knows_what_its_cluster_was_before(tmp_path: Path) -> None
 
 
 def test_is_held(tmp_path: Path) -> None:
-    assert not _datadir.is_held(str(tmp_path))
+    assert not _datadir.is_database_locked(str(tmp_path))
     database = tmp_path / "member" / "snap" / "db"
     database.parent.mkdir(parents=True)
     database.touch()
-    assert not _datadir.is_held(str(tmp_path))
+    assert not _datadir.is_database_locked(str(tmp_path))
     with database.open("rb") as held:
         fcntl.flock(held, fcntl.LOCK_EX)
-        assert _datadir.is_held(str(tmp_path))
-    assert not _datadir.is_held(str(tmp_path))
+        assert _datadir.is_database_locked(str(tmp_path))
+    assert not _datadir.is_database_locked(str(tmp_path))
 
 
 # --- at the edges ---------------------------------------------------------------------------------------------------

@@ -11,7 +11,11 @@ import random
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import revisions
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision, by_key, newest
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import (
+    KeyRevision,
+    latest_revisions,
+    sort_by_key,
+)
 
 
 def revision(key: bytes, number: int, *, deleted: bool = False) -> KeyRevision:
@@ -24,7 +28,7 @@ def test_more_revisions_than_are_sorted_in_memory(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(revisions, "_REVISIONS_PER_READ", 3)
     chance = random.Random(length)
     written = [revision(b"%d" % chance.randrange(20), number) for number in range(length)]
-    assert list(by_key(iter(written))) == sorted(written)
+    assert list(sort_by_key(iter(written))) == sorted(written)
 
 
 def test_the_newest_revision_of_keys_that_exist() -> None:
@@ -36,4 +40,4 @@ def test_the_newest_revision_of_keys_that_exist() -> None:
         revision(b"b", 10),
         revision(b"c", 11),
     ]
-    assert [(last.key, last.revision) for last in newest(by_key(written))] == [(b"b", 10), (b"c", 11)]
+    assert [(last.key, last.revision) for last in latest_revisions(sort_by_key(written))] == [(b"b", 10), (b"c", 11)]

@@ -101,9 +101,9 @@ def test_a_completed_log_has_all_entries_committed(files: list[list[Record]], un
         path = write(directory, files)
         if not index and not states:
             with pytest.raises(DataError, match="no entries"):
-                _wal.complete(directory)
+                _wal.commit_all_entries(directory)
             return
-        assert _wal.complete(directory) == index
+        assert _wal.commit_all_entries(directory) == index
         *records, last, added = _wal.frames(path)
     term, vote, commit = (wal_record.number(states[-1].get(field)) for field in (1, 2, 3)) if states else (0, 0, 0)
     data = message(term, vote, max(commit, index + 1))
@@ -120,5 +120,5 @@ def test_an_entry_that_did_not_reach_the_disk_is_not_committed(tmp_path: Path, l
     text = path.read_bytes().rstrip(b"\0")
     path.write_bytes(text[:-lost] + bytes(lost + 64))
     assert _wal.last_entry(str(tmp_path)) == (2, 7)
-    assert _wal.complete(str(tmp_path)) == 6
+    assert _wal.commit_all_entries(str(tmp_path)) == 6
     assert _wal.last_entry(str(tmp_path)) == (2, 7), "without content"

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     ENTRY,
     crc32c,
     decode_frame_length,
-    encoded,
+    encode_message,
     fast_crc32c,
     fields,
     filler_frame,
@@ -48,7 +48,7 @@ def test_a_bridge_has_a_valid_checksum_and_no_index(before: int, after: int) -> 
 
 @given(st.dictionaries(st.integers(1, 15), st.one_of(st.integers(0, (1 << 64) - 1), st.binary(max_size=200))))
 def test_messages_are_read_as_they_were_written(message: dict[int, int | bytes]) -> None:
-    assert fields(encoded(message)) == message
+    assert fields(encode_message(message)) == message
 
 
 def test_a_record_of_a_checksum_has_no_data() -> None:

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     STATE,
     crc32c,
     decode_frame_length,
-    encoded,
+    encode_message,
     fast_crc32c,
     fields,
     frame,
@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_ta
     Gap,
     NewRecords,
     Position,
-    beginning,
+    find_start_position,
     is_valid,
     is_whole_raft_snapshot,
     newest_raft_snapshot,
@@ -46,17 +46,17 @@ Record = t.Tuple[int, bytes]
 
 
 def entry(index: int, term: int = 1, size: int = 0) -> Record:
-    return ENTRY, encoded({1: 0, 2: term, 3: index, 4: bytes(size)})
+    return ENTRY, encode_message({1: 0, 2: term, 3: index, 4: bytes(size)})
 
 
 def raft(index: int) -> Record:
-    return SNAPSHOT, encoded({1: index, 2: 1})
+    return SNAPSHOT, encode_message({1: index, 2: 1})
 
 
 def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
     """A file of a log after one whose checksum is ``before``, and its own checksum."""
     written = [frame(CHECKSUM, b"", before)]
-    for kind, data in ((METADATA, encoded({1: 0x1F, 2: 0xF1})), *records):
+    for kind, data in ((METADATA, encode_message({1: 0x1F, 2: 0xF1})), *records):
         written.append(frame(kind, data, before))
         before = crc32c(data, before)
     return b"".join(written), before
@@ -91,7 +91,7 @@ def write(directory: Path | str, name: int, text: bytes) -> Path:
 def test_a_log_is_read_once_however_it_grows(sizes: list[int], ends: list[int]) -> None:
     """Records that are half written are read later. The last one may look complete, as its end is zeros."""
     entries = [entry(index, size=size) for index, size in enumerate(sizes, 1)]
-    text, checksum = segment([raft(0), *entries, (STATE, encoded({3: 1})), raft(len(sizes))], 0)
+    text, checksum = segment([raft(0), *entries, (STATE, encode_message({3: 1})), raft(len(sizes))], 0)
     head = len(segment([], 0)[0])  # which a file has from the beginning
     with tempfile.TemporaryDirectory() as directory:
         position = Position(write(directory, 0, b"").name, 0, 0, 0)
@@ -123,9 +123,9 @@ class Overtaken(io.FileIO):
 
 
 def test_a_record_that_is_written_while_it_is_read_is_whole(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    text, _checksum = segment([(ENTRY, encoded({1: 0, 2: 1, 3: 1, 4: b"x" * 2000})), entry(2)], 0)
+    text, _checksum = segment([(ENTRY, encode_message({1: 0, 2: 1, 3: 1, 4: b"x" * 2000})), entry(2)], 0)
     write(tmp_path, 0, text)
-    start = beginning(str(tmp_path), 0)[0]
+    start = find_start_position(str(tmp_path), 0)[0]
     monkeypatch.setattr(growth, "open", lambda path, _mode, **_more: Overtaken(path), raising=False)
     records = records_in(read_new_records(str(tmp_path), start, 0, 0).records, 0)
     assert [kind for kind, _data in records] == [CHECKSUM, METADATA, ENTRY, ENTRY]
@@ -137,7 +137,7 @@ def test_only_the_end_of_a_log_is_verified(tmp_path: Path, monkeypatch: pytest.M
     write(tmp_path, 0, segment([entry(index, size=300_000) for index in (1, 2, 3)], 0)[0])
     verify = mock.Mock(wraps=fast_crc32c)
     monkeypatch.setattr(growth, "fast_crc32c", verify)
-    position, last = beginning(str(tmp_path), 0)[0], 0
+    position, last = find_start_position(str(tmp_path), 0)[0], 0
     while last < 3:
         growth_read = read_new_records(str(tmp_path), position, last, 0)
         position, last = growth_read.position, max(last, growth_read.last)
@@ -155,7 +155,7 @@ def test_a_log_continues_in_the_next_file(tmp_path: Path) -> None:
 
 
 def read_all(directory: Path, last: int = 0, raft_index: int = 0) -> NewRecords:
-    position, _metadata = beginning(str(directory), raft_index)
+    position, _metadata = find_start_position(str(directory), raft_index)
     return read_new_records(str(directory), position, last, raft_index)
 
 
@@ -191,7 +191,7 @@ def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> Non
     with pytest.raises(Gap, match="was deleted"):
         read_new_records(str(tmp_path), position, 1, 0)
     with pytest.raises(Gap, match="does not reach back"):
-        beginning(str(tmp_path), 0)
+        find_start_position(str(tmp_path), 0)
 
 
 def test_the_newest_raft_snapshot(tmp_path: Path) -> None:
@@ -200,7 +200,7 @@ def test_the_newest_raft_snapshot(tmp_path: Path) -> None:
     for name in (*names, "db", f"{3:016x}-{900:016x}.snap.broken", f"{900:016x}.snap.db"):
         (tmp_path / name).touch()
     assert newest_raft_snapshot(str(tmp_path)) == (names[1], 100)
-    whole = encoded({1: crc32c(b"data", 0), 2: b"data"})
+    whole = encode_message({1: crc32c(b"data", 0), 2: b"data"})
     assert is_whole_raft_snapshot(whole)
     assert not is_whole_raft_snapshot(whole[:-1])
     assert not is_whole_raft_snapshot(b"")

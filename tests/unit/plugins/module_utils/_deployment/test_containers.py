@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.image_name impor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import (
     Container,
     Engine,
-    Programs,
+    ReleaseBinaries,
     engine_in_command,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -210,13 +210,13 @@ def test_the_engine_of_a_unit(unit: str | None, engine: str | None) -> None:
 
 def test_the_programs_of_releases() -> None:
     engine = Engine("docker", Answers(image_inspect=INSPECTED["docker"], run="etcd Version: 3.6.16\n"))
-    programs = Programs(engine, Answers())
+    programs = ReleaseBinaries(engine, Answers())
     assert programs.executable("/opt/etcd/3.6.16") == "/opt/etcd/3.6.16/etcd"
     assert programs.executable("quay.io/coreos/etcd:v3.6.16") == f"{NEW}/etcd"
     assert programs.executable(f"quay.io/coreos/etcd:v3.6.16 {OLD} 1:2") == f"{OLD}/etcd"
     assert programs.version("quay.io/coreos/etcd:v3.6.16") == "3.6.16"
-    assert Programs(None, Answers()).executable(f"a:b {OLD} 1:2") == f"{OLD}/etcd"
-    assert Programs(None, Answers()).version(f"a:b {OLD} 1:2") == ""
+    assert ReleaseBinaries(None, Answers()).executable(f"a:b {OLD} 1:2") == f"{OLD}/etcd"
+    assert ReleaseBinaries(None, Answers()).version(f"a:b {OLD} 1:2") == ""
     assert programs.exist("quay.io/coreos/etcd:v3.6.16")
-    assert not Programs(Engine("docker", Answers()), Answers()).exist("quay.io/coreos/etcd:v3.6.16")
+    assert not ReleaseBinaries(Engine("docker", Answers()), Answers()).exist("quay.io/coreos/etcd:v3.6.16")
     assert not programs.exist("/no/such/directory")

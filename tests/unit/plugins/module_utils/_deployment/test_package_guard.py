@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import files_of, instance_of
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import build_files, instance_from_params
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 
 
@@ -141,6 +141,6 @@ def test_needrestart_is_no_guard_against_scripts(tmp_path: Path) -> None:
 def test_instances_with_the_names_of_the_package(service: str, data_dir: str, deployment: str, guarded: bool) -> None:
     options = dict.fromkeys(("release_dir", "procfile_dir", "procfile_runner", "owner"), "")
     places = {"service": service, "data_dir": data_dir, "deployment": deployment, "config_dir": "/etc/etcd"}
-    guard = files_of(instance_of({**options, **places}), no_command).guard
+    guard = build_files(instance_from_params({**options, **places}), no_command).guard
     assert (guard is not None) == (deployment != "procfile"), "needrestart restarts any service"
     assert (guard is not None and guard._has_names) == guarded

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment import pro
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import (
     Outcome,
     Running,
-    World,
+    ServiceContext,
     accepts,
     add_digest,
     observe,
@@ -33,7 +33,7 @@ UNIT = "[Unit]\nDescription=x\n\n[Service]\nType=notify\nExecStart=/bin/etcd gat
 SIMPLE = UNIT.replace("notify", "simple")
 
 
-def run(world: World, unit: str, listen: tuple[str, int], *, timeout: float) -> Outcome:
+def run(world: ServiceContext, unit: str, listen: tuple[str, int], *, timeout: float) -> Outcome:
     """Run a proxy that reads the files of the fake host."""
     host = world.service
     assert isinstance(host, Host)

@@ -20,13 +20,13 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation as _relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
-    Places,
-    carry,
-    how_far,
-    let_go,
-    locked,
-    moved_by_hand,
-    planned,
+    DataDirectories,
+    clean_up_moves,
+    database_lock,
+    describe_progress,
+    find_manual_move,
+    mirror_data,
+    plan_moves,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -66,8 +66,8 @@ class Machine:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(content)
 
-    def places(self, data: str, wal: str = "") -> Places:
-        return Places.of(f"{self.root}/{data}", f"{self.root}/{wal}" if wal else None)
+    def places(self, data: str, wal: str = "") -> DataDirectories:
+        return DataDirectories.of(f"{self.root}/{data}", f"{self.root}/{wal}" if wal else None)
 
     def mount_of(self, path: str) -> str:
         return os.path.relpath(path, self.root).partition("/")[0] if self.apart else "/"
@@ -77,19 +77,19 @@ class Machine:
             raise OSError(errno.EXDEV, "Invalid cross-device link")
         _LINK(source, target)
 
-    def problems(self, after: Places) -> list[str]:
-        return [move.problem for move in planned(self.before, after, f"{self.root}/previous")]
+    def problems(self, after: DataDirectories) -> list[str]:
+        return [move.problem for move in plan_moves(self.before, after, f"{self.root}/previous")]
 
-    def carry(self, after: Places, before: Places | None = None) -> None:
-        carry(before or self.before, after, f"{self.root}/previous", Owner.current(), now=_NOW, keep=lambda: None)
+    def carry(self, after: DataDirectories, before: DataDirectories | None = None) -> None:
+        mirror_data(before or self.before, after, f"{self.root}/previous", Owner.current(), now=_NOW, keep=lambda: None)
 
-    def let_go(self, present: Places) -> list[str]:
-        done = let_go(present, f"{self.root}/previous", _NOW)
+    def let_go(self, present: DataDirectories) -> list[str]:
+        done = clean_up_moves(present, f"{self.root}/previous", _NOW)
         assert not (self.root / "previous" / "moves.json").exists()
         return done
 
     @staticmethod
-    def found(places: Places) -> dict[str, bytes]:
+    def found(places: DataDirectories) -> dict[str, bytes]:
         """What etcd would have there."""
         data = {name: (Path(places.data) / name).read_bytes() for name in FILES}
         return {**data, "log": (Path(places.log) / _SEGMENT).read_bytes()}
@@ -101,7 +101,7 @@ TARGETS = [("new", "", 2), ("old", "ssd/wal", 1), ("new", "ssd/wal", 2), ("new",
 @pytest.fixture(params=[False, True], ids=["same file system", "others"])
 def machine(request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     made = Machine(tmp_path, apart=request.param)
-    monkeypatch.setattr(_relocation, "_mount_of", made.mount_of)
+    monkeypatch.setattr(_relocation, "_mount_point", made.mount_of)
     monkeypatch.setattr(os, "link", made.link)
     monkeypatch.setattr(os, "fsync", lambda _descriptor: None)  # slow, and no test cuts the power
     return made
@@ -118,7 +118,7 @@ def test_the_data_is_in_both_places_until_the_former_one_is_let_go(
     done = machine.let_go(after)
     assert machine.found(after) == EVERYTHING
     assert not list(machine.root.glob("**/*.tmp"))[1:], "only the former log has files that etcd made in advance"
-    assert planned(after, after, f"{machine.root}/previous") == ()
+    assert plan_moves(after, after, f"{machine.root}/previous") == ()
     if machine.apart:
         assert len(done) == directories
         assert all(line.endswith(_ASIDE) for line in done)
@@ -256,7 +256,7 @@ def test_data_in_use(machine: Machine) -> None:
         fcntl.flock(database, fcntl.LOCK_EX)
 
         def lock() -> None:
-            with locked(machine.before.data):
+            with database_lock(machine.before.data):
                 pass
 
         def stop() -> None:
@@ -288,7 +288,7 @@ def test_data_is_found_where_it_was_moved(
     for source, target in moves.items():
         (machine.root / target).parent.mkdir(parents=True, exist_ok=True)
         (machine.root / source).rename(machine.root / target)
-    where = moved_by_hand(machine.before, machine.places(data, wal), running=False)
+    where = find_manual_move(machine.before, machine.places(data, wal), running=False)
     assert where == (_relocation.ManualMove(machine.places(*found)) if found else None)
 
 
@@ -298,7 +298,7 @@ def test_what_is_not_mounted_may_have_newer_data(
 ) -> None:
     monkeypatch.setattr(_relocation, "missing_mounts", lambda _paths: missing)
     (machine.root / "old").rename(machine.root / "new")
-    found = moved_by_hand(machine.before, machine.places("new"), running=False)
+    found = find_manual_move(machine.before, machine.places("new"), running=False)
     assert found is not None
     assert found.doubt
 
@@ -309,7 +309,7 @@ def test_a_copy_of_what_a_running_server_has_open_is_older(machine: Machine) -> 
     after = machine.places("new")
 
     def doubt(*, running: bool) -> str:
-        found = moved_by_hand(machine.before, after, running=running)
+        found = find_manual_move(machine.before, after, running=running)
         assert found is not None
         return found.doubt
 
@@ -346,17 +346,17 @@ def test_how_far_a_copy_is(machine: Machine, monkeypatch: pytest.MonkeyPatch) ->
     previous, after = f"{machine.root}/previous", machine.places("new")
     seen: list[str] = []
     monkeypatch.setattr(_relocation, "_BLOCK_BYTES", 1)
-    assert how_far(previous) == ""
-    carry(
+    assert describe_progress(previous) == ""
+    mirror_data(
         machine.before,
         after,
         previous,
         Owner.current(),
         now=_NOW,
-        keep=lambda: seen.append(how_far(previous)),
+        keep=lambda: seen.append(describe_progress(previous)),
     )
     size = len(EVERYTHING["log"]) + sum(len(FILES[name]) for name in FILES if name.startswith("member"))
-    assert how_far(previous) == (f"{size} B of {size} B" if machine.apart else "")
+    assert describe_progress(previous) == (f"{size} B of {size} B" if machine.apart else "")
     assert len(set(seen)) > 3 if machine.apart else not seen
     machine.let_go(after)
-    assert how_far(previous) == ""
+    assert describe_progress(previous) == ""

@@ -399,7 +399,7 @@ def test_the_server_that_a_unit_has_started_by_others(
     shown = Systemctl()
     shown.shown = shown.shown.replace("MainPID=712", f"MainPID={712 if 712 in programs else 0}")
     monkeypatch.setattr(_process, "is_etcd", lambda pid: programs.get(pid) == "etcd")
-    monkeypatch.setattr(_process, "every", lambda: [1, *programs])
+    monkeypatch.setattr(_process, "all_pids", lambda: [1, *programs])
     monkeypatch.setattr(_process, "systemd_unit", lambda pid: "etcd.service" if pid in programs else "")
     monkeypatch.setattr(_process, "ancestors", lambda pid: [other for other in [*programs, 1] if other < pid])
     monkeypatch.setattr(_process, "executable", lambda pid: f"/usr/bin/{programs[pid]}")

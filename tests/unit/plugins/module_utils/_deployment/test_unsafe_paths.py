@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.unsafe_paths import (
     InstancePaths,
@@ -125,7 +125,7 @@ def test_root_only_runs_a_trusted_binary(root: Path, name: str, owner: str, mode
 
     shutil.chown(name, owner)
     Path(name).chmod(mode)
-    assert Programs(None, run).version(f"{root}/bin") == user
+    assert ReleaseBinaries(None, run).version(f"{root}/bin") == user
 
 
 @pytest.mark.parametrize("record", ["previous", "adopted"])

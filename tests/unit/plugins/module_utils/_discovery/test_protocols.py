@@ -11,7 +11,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import environment, registry_at
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import (
+    environment,
+    open_discovery_service,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 
@@ -35,7 +38,7 @@ def options(protocol: str, endpoints: list[str]) -> dict[str, t.Any]:
     ],
 )
 def test_registries(protocol: str, endpoints: list[str], connection: Connection, known: tuple[str, ...]) -> None:
-    with registry_at(options(protocol, endpoints), connection) as registry:
+    with open_discovery_service(options(protocol, endpoints), connection) as registry:
         assert (registry.protocol, registry.endpoints) == (protocol, known)
 
 
@@ -52,7 +55,7 @@ def test_registries(protocol: str, endpoints: list[str], connection: Connection,
     ],
 )
 def test_endpoints_that_cannot_be(protocol: str, endpoints: list[str]) -> None:
-    with pytest.raises(InvalidInput) as invalid, registry_at(options(protocol, endpoints), Connection()):
+    with pytest.raises(InvalidInput) as invalid, open_discovery_service(options(protocol, endpoints), Connection()):
         pass
     assert invalid.value.remedy
 

@@ -24,7 +24,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import Registration, make, observe, remove
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import PublicRegistry, V2Registry
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
+    PublicDiscoveryService,
+    V2DiscoveryService,
+)
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
     IDS,
     REGISTRY,
@@ -86,9 +89,9 @@ def test_public_as_recorded() -> None:
         assert error.startswith(reported)
 
 
-def v2_answering(*answers: tuple[int, str]) -> V2Registry:
+def v2_answering(*answers: tuple[int, str]) -> V2DiscoveryService:
     left = list(answers)
-    return V2Registry([REGISTRY], lambda _method, _url, _form=None: left.pop(0))
+    return V2DiscoveryService([REGISTRY], lambda _method, _url, _form=None: left.pop(0))
 
 
 DIRECTORY = json.dumps({"action": "get", "node": {"key": "/x", "dir": True}})
@@ -138,7 +141,7 @@ def test_a_whole_registry_is_not_removed_for_a_token() -> None:
         return (404, '{"errorCode":100}') if missing else (200, json.dumps({"node": {"dir": True, "nodes": nodes}}))
 
     with pytest.raises(Refused, match="not a discovery token"):
-        remove(V2Registry([REGISTRY], http), f"{REGISTRY}/v2/keys/_etcd/registry/")
+        remove(V2DiscoveryService([REGISTRY], http), f"{REGISTRY}/v2/keys/_etcd/registry/")
     assert set(asked) == {"GET"}
 
 
@@ -151,13 +154,13 @@ def test_v2_asks_one_endpoint_after_the_other() -> None:
             raise Unreachable(f"{url} is away.", endpoint=url)
         return (503, "") if url.startswith("http://b") else (404, '{"errorCode":100}')
 
-    found = observe(V2Registry(["http://a/", "http://b", "http://c"], http), TOKEN)
+    found = observe(V2DiscoveryService(["http://a/", "http://b", "http://c"], http), TOKEN)
     assert asked == ["http://a", "http://b", "http://c"]
     assert found.url == f"http://c/v2/keys/_etcd/registry/{TOKEN}"
     with pytest.raises(Unavailable, match="http://a, http://b: "):
-        observe(V2Registry(["http://a", "http://b"], http), TOKEN)
+        observe(V2DiscoveryService(["http://a", "http://b"], http), TOKEN)
     asked.clear()
-    observe(V2Registry(["http://a"], http), "http://c/v2/keys/own/tok/")
+    observe(V2DiscoveryService(["http://a"], http), "http://c/v2/keys/own/tok/")
     assert asked == ["http://c"]
 
 
@@ -167,7 +170,7 @@ def test_v2_asks_one_endpoint_after_the_other() -> None:
      "http://h:x/t", "http://h:99999/t", "http://[::1/t", "http://h/a b"],
 )  # fmt: skip
 def test_urls_that_cannot_be(url: str) -> None:
-    for registry in (v2_answering(), PublicRegistry([SERVICE], v2_answering()._http)):
+    for registry in (v2_answering(), PublicDiscoveryService([SERVICE], v2_answering()._http)):
         with pytest.raises(InvalidInput, match="is not a valid URL"):
             observe(registry, url)
 
@@ -176,7 +179,7 @@ def test_urls_that_cannot_be(url: str) -> None:
     ("status", "body"), [(200, ""), (200, "<html> </html>"), (400, "Unable to generate token"), (200, "http://a b")]
 )
 def test_services_that_give_no_token(status: int, body: str) -> None:
-    service = PublicRegistry([SERVICE], lambda _method, _url, _form=None: (status, body))
+    service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: (status, body))
     with pytest.raises(Unavailable, match=f"in the public discovery service {SERVICE}") as failed:
         make(service, "", 3)
     assert failed.value.remedy
@@ -188,7 +191,7 @@ def test_a_service_that_gives_a_used_token() -> None:
         (200, json.dumps({"node": {"dir": True, "nodes": [{"key": "/a1", "value": "n1=http://a:1"}]}})),
         (200, '{"node": {"value": "3"}}'),
     ]
-    service = PublicRegistry([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
+    service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
     with pytest.raises(Refused, match="although it was just created"):
         make(service, "", 3)
 
@@ -198,7 +201,7 @@ def test_a_services_token_for_fewer_members() -> None:
         (200, json.dumps({"node": {"dir": True, "nodes": []}})),
         (200, '{"node": {"value": "2"}}'),
     ]
-    service = PublicRegistry([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
+    service = PublicDiscoveryService([SERVICE], lambda _method, _url, _form=None: answers.pop(0))
     with pytest.raises(InvalidInput, match=f"{SERVICE}/t is unused and has the size 2. Only the discovery service can"):
         make(service, f"{SERVICE}/t", 3)
 
@@ -212,7 +215,7 @@ ROOT = f"{KEYS}_etcd/registry"
 
 def test_remedies_of_the_v2_api() -> None:
     http = Stored(KEYS)
-    registry = V2Registry([REGISTRY], http)
+    registry = V2DiscoveryService([REGISTRY], http)
 
     def refused(status: int) -> t.Any:
         http.refusal = (status, "no")
@@ -234,7 +237,7 @@ def test_remedies_of_the_v2_api() -> None:
     tried(
         "module_utils/_discovery/v2.py",
         "Check the token.",
-        lambda: observe(V2Registry([REGISTRY], lambda *_request: (200, "<html>")), "http://www.example/page"),
+        lambda: observe(V2DiscoveryService([REGISTRY], lambda *_request: (200, "<html>")), "http://www.example/page"),
         lambda: observe(registry, f"{ROOT}/{TOKEN}"),
     )
     tried(
@@ -246,16 +249,18 @@ def test_remedies_of_the_v2_api() -> None:
     tried(
         "module_utils/_discovery/v2.py",
         "Correct the token, use an etcd 3.4 or 3.5 with enable-v2 set, or use the protocol v3.",
-        lambda: observe(V2Registry(["http://n1.example:2379"], http), TOKEN),
-        lambda: observe(V2Registry(["http://n1.example:2379"], http), f"{ROOT}/{TOKEN}"),
-        lambda: observe(V2Registry(["http://n1.example:2379"], Stored("http://n1.example:2379/v2/keys/")), TOKEN),
+        lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), TOKEN),
+        lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), f"{ROOT}/{TOKEN}"),
+        lambda: observe(
+            V2DiscoveryService(["http://n1.example:2379"], Stored("http://n1.example:2379/v2/keys/")), TOKEN
+        ),
         lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
     )
 
 
 def test_remedies_of_a_service() -> None:
     http = Stored(f"{SERVICE}/")
-    service = PublicRegistry([SERVICE], http)
+    service = PublicDiscoveryService([SERVICE], http)
 
     def unavailable() -> t.Any:
         http.refusal = (400, "Unable to generate token")
@@ -266,7 +271,7 @@ def test_remedies_of_a_service() -> None:
         "Check that this is a discovery service, try again later, or run your own discovery service.",
         unavailable,
         lambda: make(service, "", 3),
-        lambda: make(V2Registry([REGISTRY], Stored(KEYS)), "", 3),
+        lambda: make(V2DiscoveryService([REGISTRY], Stored(KEYS)), "", 3),
     )
     tried(
         "module_utils/_discovery/v2.py",

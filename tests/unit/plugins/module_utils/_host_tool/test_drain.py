@@ -39,7 +39,7 @@ class Machine:
         for service in ("etcd", "second"):
             (root / service).mkdir()
             (root / service / launcher.OPTIONS).write_text("{}")
-            (root / launcher.name_of(service)).symlink_to(root / service / launcher.COMMAND)
+            (root / launcher.drain_command_name(service)).symlink_to(root / service / launcher.COMMAND)
 
     def _change_state(self, config_dir: str, state: str, wait_seconds: float) -> Outcome:
         service = os.path.basename(config_dir)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, files_of, service_of
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_files, build_service
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -22,8 +22,8 @@ def test_a_procfile_has_a_directory(tmp_path: Path) -> None:
     tried(
         "module_utils/_instance/instance.py",
         "Set procfile_dir.",
-        lambda: service_of(instance, no_command),
-        lambda: service_of(dataclasses.replace(instance, procfile_dir=str(tmp_path)), no_command),
+        lambda: build_service(instance, no_command),
+        lambda: build_service(dataclasses.replace(instance, procfile_dir=str(tmp_path)), no_command),
     )
 
 
@@ -34,7 +34,7 @@ def test_a_container_has_an_image(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
         return (0, f"{images[0]}\ta/etcd\n", "") if images else (1, "", "no such image")
 
     def link() -> bool:
-        return files_of(instance, t.cast("t.Any", run), owner=Owner("root", "root")).link_release("a/etcd:1")
+        return build_files(instance, t.cast("t.Any", run), owner=Owner("root", "root")).link_release("a/etcd:1")
 
     def pull() -> bool:
         images.append("sha256:" + "75" * 32)

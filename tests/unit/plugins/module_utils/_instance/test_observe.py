@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
-    Keeper,
     Listener,
     ObservedData,
     ObservedEndpoint,
@@ -32,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedRelease,
     ObservedService,
+    Supervisor,
     decode,
     encode,
 )
@@ -45,11 +45,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance import obser
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
+    build_service,
     connector,
-    places_of_data,
-    service_of,
+    find_data_directories,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupPlace, observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupQuery, observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import policy as _policy
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
@@ -110,7 +110,7 @@ def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_pa
     hour = tmp_path / "etcd.log" / "19700101T000000Z-1f-f1" / "19700101T00"
     hour.mkdir(parents=True)
     (hour / "00000000-19700101T000001Z-7-0.gz").write_bytes(b"damaged")
-    place = BackupPlace(str(tmp_path), "etcd", "", verifies=False, moment=1e11)
+    place = BackupQuery(str(tmp_path), "etcd", "", verifies=False, moment=1e11)
     backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
     assert backup is not None
     assert (backup.revision, backup.reached) == (7, 0)
@@ -335,8 +335,8 @@ def test_the_data_of_an_adoption_that_was_interrupted(instance: Instance, tmp_pa
     files, volume = Files(instance.config_dir), tmp_path / "volumes/kv/_data"
     (volume / "member/wal").mkdir(parents=True)
     (volume / "member/wal/0.wal").touch()
-    files.save_previous(unit=None, unmanaged=True, keeper=Keeper("docker", "kv"))
-    _relocation.note_origin(files, _relocation.Places.of(str(volume)))
+    files.save_previous(unit=None, unmanaged=True, keeper=Supervisor("docker", "kv"))
+    _relocation.record_original_directories(files, _relocation.DataDirectories.of(str(volume)))
     observed = observe(instance, run=no_command, connect=no_server)
     assert (observed.data.path, observed.data.initialised) == (str(volume), True)
     assert observed.files.previous, "and so it is no member that is yet to be adopted"
@@ -391,8 +391,8 @@ def test_location_of_data_in_the_unit_of_a_package(tmp_path: Path, instance: Ins
 
     systemd = SystemdService("etcd", run, root=str(tmp_path))
     service = AdoptableService(systemd, run, instance.data_dir, Files(instance.config_dir))
-    assert places_of_data(instance, service, None, None) == ("/var/lib/etcd/default", None)
-    assert places_of_data(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == ("/written", None)
+    assert find_data_directories(instance, service, None, None) == ("/var/lib/etcd/default", None)
+    assert find_data_directories(instance, service, {"ETCD_DATA_DIR": "/written"}, None) == ("/written", None)
 
 
 # --- what may not be read -----------------------------------------------------------------------------------------
@@ -569,10 +569,10 @@ def test_connect_with_desired_certificates_if_present_ones_are_unusable(
 
 
 def test_service_of(instance: Instance) -> None:
-    assert isinstance(service_of(instance, no_command), ProcfileService)
-    assert isinstance(service_of(dataclasses.replace(instance, deployment="systemd"), no_command), AdoptableService)
+    assert isinstance(build_service(instance, no_command), ProcfileService)
+    assert isinstance(build_service(dataclasses.replace(instance, deployment="systemd"), no_command), AdoptableService)
     with pytest.raises(InvalidInput, match="Set procfile_dir"):
-        service_of(dataclasses.replace(instance, procfile_dir=None), no_command)
+        build_service(dataclasses.replace(instance, procfile_dir=None), no_command)
 
 
 # --- containers ---------------------------------------------------------------------------------------------------

@@ -9,14 +9,14 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
     RunningServer,
-    instance_that_runs,
+    match_running_server,
     running_servers,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import proces
     ],
 )
 def test_the_instance_of_the_only_server(servers: list[RunningServer], service: str, data_dir: str) -> None:
-    described = instance_that_runs(Instance("etcd", "systemd", "/etc/etcd", "/var/lib/etcd", "/opt/etcd"), servers)
+    described = match_running_server(Instance("etcd", "systemd", "/etc/etcd", "/var/lib/etcd", "/opt/etcd"), servers)
     assert (described.service, described.config_dir, described.data_dir) == (service, f"/etc/{service}", data_dir)
 
 
@@ -45,7 +45,7 @@ def test_a_unit_runs_its_main_process_only(monkeypatch: pytest.MonkeyPatch) -> N
     monkeypatch.setattr(_process, "servers", lambda: units)
     monkeypatch.setattr(instance, "data_in_containers", lambda: {9: "/var/lib/etcd"})
     monkeypatch.setattr(instance, "find_owning_product", lambda _pid: None)
-    pod = Keeper("kubelet", "/x/etcd.yaml")
+    pod = Supervisor("kubelet", "/x/etcd.yaml")
     monkeypatch.setattr(instance, "find_supervisor", lambda _pid, _service, _run: pod)
 
     def observed(service: SystemdService) -> ObservedService:
@@ -65,17 +65,17 @@ def test_a_unit_runs_its_main_process_only(monkeypatch: pytest.MonkeyPatch) -> N
     ("units", "embedded", "found"),
     [
         ({7: "k0scontroller.service", 8: "etcd.service"}, None, [RunningServer("etcd.service")]),
-        ({7: "k0scontroller.service"}, None, [RunningServer("", keeper=Keeper("owner", "k0s"))]),
-        ({}, Keeper("owner", "k3s"), [RunningServer("", keeper=Keeper("owner", "k3s"))]),
+        ({7: "k0scontroller.service"}, None, [RunningServer("", keeper=Supervisor("owner", "k0s"))]),
+        ({}, Supervisor("owner", "k3s"), [RunningServer("", keeper=Supervisor("owner", "k3s"))]),
         ({}, None, []),
     ],
 )
 def test_servers_that_are_part_of_something_else_are_no_members_of_the_host(
-    monkeypatch: pytest.MonkeyPatch, units: dict[int, str], embedded: Keeper | None, found: list[RunningServer]
+    monkeypatch: pytest.MonkeyPatch, units: dict[int, str], embedded: Supervisor | None, found: list[RunningServer]
 ) -> None:
     monkeypatch.setattr(_process, "servers", lambda: units)
     monkeypatch.setattr(instance, "data_in_containers", dict)
-    monkeypatch.setattr(instance, "find_owning_product", lambda pid: Keeper("owner", "k0s") if pid == 7 else None)
+    monkeypatch.setattr(instance, "find_owning_product", lambda pid: Supervisor("owner", "k0s") if pid == 7 else None)
     monkeypatch.setattr(instance, "find_embedding_process", lambda: embedded)
     monkeypatch.setattr(SystemdService, "observed", lambda service: ObservedService(service.name, True, main_pid=8))
     no_command: t.Any = None

@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, ServerFailed
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import redact
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import config_file_exchange as exchange
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import settings_of
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import effective_settings
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 FILE = """\
@@ -39,7 +39,7 @@ def path(tmp_path: Path) -> Path:
 
 
 def read(path: Path) -> dict[str, str]:
-    return redact(settings_of({}, [f"--config-file={path}"], "/"))
+    return redact(effective_settings({}, [f"--config-file={path}"], "/"))
 
 
 def run_module(act: t.Callable[[], dict[str, t.Any]], parsed: t.Any) -> dict[str, t.Any]:

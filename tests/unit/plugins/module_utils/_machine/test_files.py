@@ -8,13 +8,13 @@ import errno
 import os
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import changing, held
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock, reporting_os_errors
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def write(number: int = 0) -> None:
     """Write a file, which the system refuses with an error."""
-    with changing("/etc/etcd/etcd.env", "written"):
+    with reporting_os_errors("/etc/etcd/etcd.env", "written"):
         if number:
             raise OSError(number, os.strerror(number))
 
@@ -45,7 +45,7 @@ def test_what_the_system_refuses(tmp_path: Path) -> None:
     lock.symlink_to(tmp_path / "elsewhere")
 
     def take() -> None:
-        with changing(str(lock), "locked"), held(str(lock)):
+        with reporting_os_errors(str(lock), "locked"), file_lock(str(lock)):
             assert lock.is_file()
 
     def replace() -> None:

@@ -19,7 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_tail
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import Restored, restored
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import (
+    RestoreNote,
+    read_restore_note,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import (
     UnsafePathError,
     read_file,
@@ -74,22 +77,22 @@ def test_a_link_of_another_user_only_leads_to_files_of_that_user(tmp_path: Path,
 def test_pipes_in_the_data_are_not_waited_for(tmp_path: Path) -> None:
     for name in ("restored", "db", SEGMENT):
         os.mkfifo(tmp_path / name)
-    assert restored(str(tmp_path)) == Restored()
+    assert read_restore_note(str(tmp_path)) == RestoreNote()
     with pytest.raises(DataError, match="Not a regular file"):
         Database(str(tmp_path / "db"))
     with pytest.raises(UnsafePathError):
-        wal_tail.beginning(str(tmp_path), 0)
+        wal_tail.find_start_position(str(tmp_path), 0)
 
 
 @pytest.mark.parametrize("note", ["5\n[1, 2, 3, 4]", "5\n[7]", "5\n[[0, 0], []]", '5\n[[0, 0], {"a": 1}]'])
 def test_a_note_that_is_not_valid_is_ignored(tmp_path: Path, note: str) -> None:
     (tmp_path / "restored").write_text(note)
-    assert restored(str(tmp_path)) == Restored()
+    assert read_restore_note(str(tmp_path)) == RestoreNote()
 
 
 def test_previous_ids_are_neither_paths_nor_lists_of_tags(tmp_path: Path) -> None:
     (tmp_path / "restored").write_text("5\n../a\nb,c\n2ae5")
-    assert restored(str(tmp_path)).former_ids == ("2ae5",)
+    assert read_restore_note(str(tmp_path)).former_ids == ("2ae5",)
 
 
 def test_metrics_are_not_written_through_a_link(tmp_path: Path, secret: Path) -> None:
@@ -121,13 +124,13 @@ def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) ->
     (member / "snap" / "db").touch()
     (member / "snap" / "link").symlink_to(secret)
     with pytest.raises(DataError, match="Not a regular file"):
-        restore._copy(str(member.parent), str(member / "wal"), str(tmp_path / "copy"))
+        restore._copy_member_data(str(member.parent), str(member / "wal"), str(tmp_path / "copy"))
     assert not list((tmp_path / "copy").rglob("link"))
 
 
 def test_a_restore_stays_in_its_directory_if_that_is_replaced(tmp_path: Path, secret: Path) -> None:
     staging = tmp_path / "etcd.aside-restored"
-    with restore.workplace(str(tmp_path / "etcd")) as directory:
+    with restore.work_directory(str(tmp_path / "etcd")) as directory:
         staging.rename(tmp_path / "moved")
         staging.symlink_to(secret.parent)
         Path(directory, "secret").write_text("a snapshot")
@@ -138,7 +141,7 @@ def test_a_copy_for_the_controller_is_not_written_through_a_link(tmp_path: Path,
     (tmp_path / "fetch").mkdir()
     (tmp_path / "fetch" / "a.db").symlink_to(secret)
     (tmp_path / "a.db").write_text("a snapshot")
-    restore.hand_over([str(tmp_path / "a.db")], str(tmp_path / "fetch"))
+    restore.copy_for_fetch([str(tmp_path / "a.db")], str(tmp_path / "fetch"))
     assert (secret.read_text(), (tmp_path / "fetch" / "a.db").read_text()) == ("untouched", "a snapshot")
 
 
@@ -146,7 +149,7 @@ def test_an_archived_wal_cannot_name_a_file_to_write(tmp_path: Path, secret: Pat
     content = Content(0, (SEGMENT, 0, 0, 0), raft_name=str(secret), raft_data="00")
     piece = write_piece(str(tmp_path), Piece("", 0, 0.0, 0, 0), content, b"")
     with pytest.raises(SnapshotError, match="not the name of a raft snapshot"):
-        replay.begin("", piece, str(tmp_path / "data"))
+        replay.create_data_dir("", piece, str(tmp_path / "data"))
     assert secret.read_text() == "untouched"
 
 

@@ -16,12 +16,17 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import Places, carry, let_go, locked
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
+    DataDirectories,
+    clean_up_moves,
+    database_lock,
+    mirror_data,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import read_text
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.pinned_paths import pinned_directory, read_pinned
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, make_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import _remove_abandoned_copies
-from ansible_collections.quorum.etcd.plugins.modules.server import _refuse_foreign_directories
+from ansible_collections.quorum.etcd.plugins.modules.server import _check_directory_owners
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
@@ -52,11 +57,11 @@ def service_link(path: Path, target: Path) -> str:
     return str(path)
 
 
-def member_in(directory: Path) -> Places:
+def member_in(directory: Path) -> DataDirectories:
     for name in ("member/snap/db", "member/wal/0-0.wal"):
         (directory / name).parent.mkdir(parents=True)
         (directory / name).write_text("data")
-    return Places.of(str(directory))
+    return DataDirectories.of(str(directory))
 
 
 @pytest.mark.parametrize("below", ["", "/snap"], ids=["the directory", "its parent"])
@@ -103,23 +108,23 @@ def test_a_pinned_directory_cannot_be_replaced(tmp_path: Path, private: Path) ->
 
 @pytest.mark.parametrize("replaced", ["member/wal", "member"])
 def test_the_cleanup_after_a_move_follows_no_link(tmp_path: Path, private: Path, replaced: str) -> None:
-    before, after = member_in(tmp_path / "old"), Places.of(f"{tmp_path}/new")
-    carry(before, after, str(tmp_path), SERVICE, now=0, keep=lambda: None)
+    before, after = member_in(tmp_path / "old"), DataDirectories.of(f"{tmp_path}/new")
+    mirror_data(before, after, str(tmp_path), SERVICE, now=0, keep=lambda: None)
     (tmp_path / "old" / replaced).rename(tmp_path / "renamed")
     service_link(tmp_path / "old" / replaced, private)
-    assert "as another user has linked it elsewhere" in " ".join(let_go(after, str(tmp_path), 0))
+    assert "as another user has linked it elsewhere" in " ".join(clean_up_moves(after, str(tmp_path), 0))
 
 
 def test_a_move_reads_no_file_of_root(tmp_path: Path, private: Path) -> None:
     before = member_in(tmp_path / "old")
     service_link(tmp_path / "old/restored", private / "marker")
     with pytest.raises(DataError, match="to files of another user"):
-        carry(before, Places.of(f"{tmp_path}/new"), str(tmp_path), SERVICE, now=0, keep=lambda: None)
+        mirror_data(before, DataDirectories.of(f"{tmp_path}/new"), str(tmp_path), SERVICE, now=0, keep=lambda: None)
 
 
 def test_the_service_only_gets_the_parent_of_its_wal(tmp_path: Path) -> None:
-    after = Places.of(f"{tmp_path}/a/data", f"{tmp_path}/b/wal")
-    carry(member_in(tmp_path / "old"), after, str(tmp_path), SERVICE, now=0, keep=lambda: None)
+    after = DataDirectories.of(f"{tmp_path}/a/data", f"{tmp_path}/b/wal")
+    mirror_data(member_in(tmp_path / "old"), after, str(tmp_path), SERVICE, now=0, keep=lambda: None)
     assert [(tmp_path / name).owner() for name in ("a", "a/data", "b")] == ["root", "nobody", "nobody"]
 
 
@@ -134,11 +139,11 @@ def test_named_pipes_keep_nobody_waiting(tmp_path: Path) -> None:
         (tmp_path / name).unlink()
         os.mkfifo(tmp_path / name)
     assert datadir.observe(str(tmp_path), last_index=True).problem
-    assert not datadir.is_held(str(tmp_path))
+    assert not datadir.is_database_locked(str(tmp_path))
     assert datadir.known_members(str(tmp_path)) == {}
     assert read_text(f"{tmp_path}/member/snap/db") == ""
     with pytest.raises(DataError, match="Not a regular file"), contextlib.ExitStack() as stack:
-        stack.enter_context(locked(str(tmp_path)))
+        stack.enter_context(database_lock(str(tmp_path)))
 
 
 def test_a_server_cannot_name_a_directory_of_root_for_removal(tmp_path: Path) -> None:
@@ -147,7 +152,7 @@ def test_a_server_cannot_name_a_directory_of_root_for_removal(tmp_path: Path) ->
     configured.mkdir()
 
     def verify(directory: Path = named) -> None:
-        _refuse_foreign_directories([str(directory)], str(configured), SERVICE)
+        _check_directory_owners([str(directory)], str(configured), SERVICE)
 
     def give() -> None:
         os.chown(named, NOBODY.pw_uid, -1)

@@ -216,7 +216,7 @@ def test_process_during_execve_is_not_observed_partially(tmp_path: Path) -> None
 def test_process_has_exited(proc: Proc) -> None:
     assert _process.observe(7, root=proc.root) is None
     assert _process.stat(7, root=proc.root) is None
-    assert _process.below(7, root=proc.root) == []
+    assert _process.descendants(7, root=proc.root) == []
 
 
 def test_a_process_of_another_user(proc: Proc) -> None:
@@ -234,8 +234,8 @@ def test_process_name_with_parentheses(proc: Proc) -> None:
 def test_descendants(proc: Proc) -> None:
     for pid, parent in ((10, 1), (11, 10), (12, 11), (13, 10), (14, 2), (9, 12)):
         proc.add(pid, parent=parent)
-    assert _process.below(10, root=proc.root) == [11, 13, 12, 9]
-    assert _process.every(root=proc.root) == [9, 10, 11, 12, 13, 14]
+    assert _process.descendants(10, root=proc.root) == [11, 13, 12, 9]
+    assert _process.all_pids(root=proc.root) == [9, 10, 11, 12, 13, 14]
 
 
 @pytest.mark.parametrize(

@@ -52,7 +52,7 @@ def test_a_server_that_waits_for_a_processor_is_not_idle() -> None:
             command = ["taskset", "--cpu-list", processor, "nice", "-n", priority, "sh", "-c", busy]
             process = stack.enter_context(subprocess.Popen(command))
             stack.callback(process.kill)
-        before, began = progress.work_of_server(process.pid), time.monotonic()
-        while progress.work_of_server(process.pid) - before < 1:
+        before, began = progress.measure_server_work(process.pid), time.monotonic()
+        while progress.measure_server_work(process.pid) - before < 1:
             assert time.monotonic() - began < 30, "it seems to be idle"
             time.sleep(0.1)

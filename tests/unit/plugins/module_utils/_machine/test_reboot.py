@@ -14,7 +14,11 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.reboot import drained_until, reboot_reasons, set_away
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.reboot import (
+    drained_until,
+    reboot_reasons,
+    set_drained,
+)
 
 HOUR = 3600
 
@@ -167,7 +171,7 @@ def test_red_hats_core_packages(machine: Path, monkeypatch: pytest.MonkeyPatch) 
 def test_a_server_is_away_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     root = str(tmp_path)
     assert drained_until("etcd", root) == 0
-    set_away("etcd", True, root)
+    set_drained("etcd", True, root)
     now = time.time()
     assert now < drained_until("etcd", root) <= now + HOUR
     assert drained_until("etcd-green", root) == 0
@@ -176,5 +180,5 @@ def test_a_server_is_away_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytes
         assert drained_until("etcd", root) == 0
     monkeypatch.undo()
     for _again in range(2):
-        set_away("etcd", False, root)
+        set_drained("etcd", False, root)
         assert drained_until("etcd", root) == 0

@@ -16,9 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
     ArgumentSpec,
-    connection_of,
+    connection_from_params,
     connection_spec,
-    difference,
+    diff_entry,
     resolve_moved_pki_path,
     run_module,
 )
@@ -59,7 +59,7 @@ def test_a_module_is_run(
     def act(module: AnsibleModule) -> dict[str, t.Any]:
         if module.params["fails"]:
             raise KeyError("text")
-        return {"diff": difference("x", 1, 2), "warnings": ["careful"]}
+        return {"diff": diff_entry("x", 1, 2), "warnings": ["careful"]}
 
     results = []
     for fails in (False, True):
@@ -100,8 +100,8 @@ def test_connection_by_default(validated: t.Callable[..., t.Any]) -> None:
     params = validated({}).validated_parameters
     assert params["endpoints"] == ["http://127.0.0.1:2379"]
     assert params["transport"] == "auto"
-    assert connection_of(params) == Connection()
-    assert connection_of({**params, "cluster_id": "00C1"}).cluster_id == "c1"
+    assert connection_from_params(params) == Connection()
+    assert connection_from_params({**params, "cluster_id": "00C1"}).cluster_id == "c1"
 
 
 def test_certificates_are_found_where_the_role_has_moved_them(
@@ -113,7 +113,7 @@ def test_certificates_are_found_where_the_role_has_moved_them(
     present.parent.mkdir(parents=True)
     present.touch()
     for path in (f"{tmp_path}/pki/etcd/ca.crt", "pki/etcd/ca.crt"):
-        assert connection_of(validated({}, ca_path=path).validated_parameters).ca_path == str(present)
+        assert connection_from_params(validated({}, ca_path=path).validated_parameters).ca_path == str(present)
     former = tmp_path / "pki/etcd/ca.crt"
     assert resolve_moved_pki_path(f"{former}x") == f"{former}x"
     former.parent.mkdir(parents=True)
@@ -132,7 +132,7 @@ def test_connection_from_environment(validated: t.Callable[..., t.Any]) -> None:
     }
     params = validated(environment).validated_parameters
     assert params["endpoints"] == ["http://a:2379", "b:2379"]
-    assert connection_of(params) == Connection("/ca.crt", "/c.crt", "/c.key", True, "root", "secret", 5.0)
+    assert connection_from_params(params) == Connection("/ca.crt", "/c.crt", "/c.key", True, "root", "secret", 5.0)
     params = validated(environment, user="other", password="p", endpoints=["http://c:2379"]).validated_parameters
     assert (params["user"], params["password"], params["endpoints"]) == ("other", "p", ["http://c:2379"])
 
@@ -172,4 +172,4 @@ def test_user_variable_with_password(
 )
 def test_invalid_connection(validated: t.Callable[..., t.Any], options: dict[str, t.Any]) -> None:
     with pytest.raises(InvalidInput):
-        connection_of(validated({}, **options).validated_parameters)
+        connection_from_params(validated({}, **options).validated_parameters)

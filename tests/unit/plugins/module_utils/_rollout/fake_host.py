@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
-    Keeper,
     Listener,
     Member,
     ObservedData,
@@ -29,16 +28,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
     Space,
     Status,
+    Supervisor,
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings import environment as _environment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
-from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import Keepers
+from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import SupervisorControl
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 
 ME, B, C = "a1", "b2", "c3"
@@ -137,15 +137,15 @@ class Host:
         self.lowers = True
         self.more_urls: tuple[str, ...] = ()
         self.reported_version: str | None = None
-        self.programs: Programs | None = None
+        self.programs: ReleaseBinaries | None = None
         self.closed: set[str] = set()
         self.listeners: tuple[Listener, ...] = ()
         self.alarms: tuple[Alarm, ...] = ()
         self.on_lease: t.Callable[[], None] = lambda: None
         self.latency = 0.0
         self.login_time = 0.0
-        self.keeper: Keeper | None = None
-        self.idle_keeper: Keeper | None = None
+        self.keeper: Supervisor | None = None
+        self.idle_keeper: Supervisor | None = None
         self.former_data = "data"
         for version in ("3.5.35", "3.6.14", "3.6.16", "3.7.3"):
             (root / "opt" / version).mkdir(parents=True)
@@ -306,7 +306,7 @@ class Host:
             move_aside=self.move_aside,
             clock=self.clock,
             reachable=lambda urls, _timeout: frozenset(urls) - self.closed,
-            programs=self.programs or Programs(None, self.run),
+            programs=self.programs or ReleaseBinaries(None, self.run),
             listeners=lambda: self.listeners,
             keepers=FakeKeepers(self),
             lock=t.cast("t.Any", HeldLock()),
@@ -317,13 +317,13 @@ class Host:
         return 0, f"etcd Version: {version}\n" if version else "hi\n", ""
 
 
-class FakeKeepers(Keepers):
+class FakeKeepers(SupervisorControl):
     """Runs an unmanaged server in a container."""
 
     def __init__(self, host: Host) -> None:
         self.host = host
 
-    def stop(self, keeper: Keeper, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
+    def stop(self, keeper: Supervisor, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
         running = self.host.process
         if running is not None:
             assert (keeper, pid) == (self.host.keeper, running.pid)
@@ -335,13 +335,13 @@ class FakeKeepers(Keepers):
         self.host.process = None
         return ["handed over"]
 
-    def retire(self, keeper: Keeper) -> list[str]:
+    def retire(self, keeper: Supervisor) -> list[str]:
         assert keeper == self.host.idle_keeper
         self.host.step("retire")
         self.host.idle_keeper = None
         return ["retired"]
 
-    def restore(self, keeper: Keeper) -> None:
+    def restore(self, keeper: Supervisor) -> None:
         assert keeper == self.host.keeper
         self.host.step("restore")
         self.host.process = Etcd(self.host, THEIRS, self.host.release("3.6.14") + "/etcd")

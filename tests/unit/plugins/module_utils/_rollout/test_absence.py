@@ -19,13 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unauthenticated,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
-    Keeper,
     ObservedData,
     ObservedEndpoint,
     ObservedService,
+    Supervisor,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import absence as _absence
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Absence
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Drain
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
@@ -58,14 +58,14 @@ class Machine:
             self.away = away
 
         monkeypatch.setattr(Host, "observed", with_note)
-        monkeypatch.setattr(_absence, "set_away", note)
+        monkeypatch.setattr(_absence, "set_drained", note)
         monkeypatch.setattr(_absence, "boot_id", lambda: self.boot)
 
-    def absence(self, **options: t.Any) -> Absence:
+    def absence(self, **options: t.Any) -> Drain:
         context = dataclasses.replace(self.host.context(), lock=t.cast("t.Any", self.lock))
         check_mode = options.pop("check_mode", False)
         request = request_for(self.host, **{"gate_timeout": 5.0, **options})
-        return Absence(context, request, check_mode=check_mode)
+        return Drain(context, request, check_mode=check_mode)
 
     @property
     def runs(self) -> bool:
@@ -332,7 +332,7 @@ def test_a_host_without_a_member(machine: Machine) -> None:
 
 def test_a_server_that_another_tool_would_start_again(machine: Machine) -> None:
     machine.host.process = None
-    machine.host.idle_keeper = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    machine.host.idle_keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     with pytest.raises(Refused, match="would start it again"):
         machine.absence().begin()
 

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import defragment as _defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import ClusterAccess
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import DefragmentRequest, defragment
@@ -112,7 +112,7 @@ def test_copies_of_interrupted_attempts_are_removed(
     abandoned.write_bytes(bytes(MIB))
     in_use.touch()
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=10 * MIB))
-    with held(str(in_use)):
+    with file_lock(str(in_use)):
         assert run(cluster, tmp_path / "db", check_mode=True).changed, "without the copy, there is space"
         assert abandoned.exists()
         with pytest.raises(Refused):

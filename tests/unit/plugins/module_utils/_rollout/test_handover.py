@@ -14,9 +14,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Handover
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Unadoption
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
@@ -36,14 +36,14 @@ def adopted(formed: Host, request: pytest.FixtureRequest) -> Host:
     formed.files.clear()
     formed.written = formed.loaded = None if request.param == "container" else request.param
     formed._run()
-    formed.keeper = Keeper("docker", "etcd1", restarts="always") if request.param == "container" else None
+    formed.keeper = Supervisor("docker", "etcd1", restarts="always") if request.param == "container" else None
     update(formed, request_for(formed))
     formed.calls.clear()
     return formed
 
 
 def return_it(host: Host, *, check_mode: bool = False) -> UpdateResult:
-    return Handover(host.context(), check_mode=check_mode).run()
+    return Unadoption(host.context(), check_mode=check_mode).run()
 
 
 def test_the_former_unit_runs_again(adopted: Host) -> None:
@@ -130,7 +130,7 @@ def test_certificates_that_the_former_unit_uses_stay(adopted: Host, monkeypatch:
 
 @pytest.mark.parametrize("adopted", ["container"], indirect=True)
 def test_a_container_that_was_removed(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
-    def restore(_self: FakeKeepers, _keeper: Keeper) -> None:
+    def restore(_self: FakeKeepers, _keeper: Supervisor) -> None:
         raise ServiceError("`docker start etcd1` failed: No such container: etcd1.")
 
     monkeypatch.setattr(FakeKeepers, "restore", restore)
@@ -271,12 +271,12 @@ def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -
 def test_a_former_unit_with_certificates_of_an_authority_that_was_replaced(adopted: Host) -> None:
     context = dataclasses.replace(adopted.context(), untrusted=lambda *_arguments: {"infra2": "unknown authority."})
     with pytest.raises(Refused, match=r"could not connect to infra2: unknown authority\."):
-        Handover(context).run()
+        Unadoption(context).run()
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
     tried(
         "module_utils/_rollout/handover.py",
         "Replace the certificate files of the previous unit with certificates from the current CA.",
-        Handover(context).run,
+        Unadoption(context).run,
         lambda: return_it(adopted),
     )

@@ -14,7 +14,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import (
@@ -60,7 +60,7 @@ def test_a_member_may_read_its_data_for_longer_than_it_takes_to_find_the_others(
 
     monkeypatch.setattr(f"{reconnect.__module__}.serving", serving)
     monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
-    assert reconnect(Programs("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0) == []
+    assert reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0) == []
 
 
 def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -77,7 +77,7 @@ def test_a_server_that_exits_is_not_waited_for(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr(f"{reconnect.__module__}.serving", serving)
     monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     with pytest.raises(SnapshotError, match="the disk is full"):
-        reconnect(Programs("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0)
+        reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, {}, (), 120.0)
 
 
 def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -93,7 +93,7 @@ def test_members_that_are_not_found(tmp_path: Path, monkeypatch: pytest.MonkeyPa
 
     def run() -> None:
         client: t.Any = mock.Mock()
-        reconnect(Programs("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, present, [client], 120.0)
+        reconnect(Binaries("/nowhere"), {"ETCD_DATA_DIR": str(tmp_path)}, None, present, [client], 120.0)
 
     def open_ports() -> None:
         nonlocal healthy, accepts

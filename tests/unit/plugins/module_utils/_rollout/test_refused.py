@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
@@ -130,7 +130,7 @@ def test_program_of_another_version_is_never_started(
     assert formed.calls == []
 
 
-class Images(Programs):
+class Images(ReleaseBinaries):
     """Images by name, each with the version of its etcd."""
 
     def __init__(self, versions: dict[str, str]) -> None:

@@ -15,10 +15,10 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Handover
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Unadoption
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
@@ -70,7 +70,7 @@ def member(tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.M
         path.write_text("")
     update(made, moved(made, "data"))
     if request.param:
-        monkeypatch.setattr(relocation, "_mount_of", lambda path: "/ssd" if "ssd" in path else "/")
+        monkeypatch.setattr(relocation, "_mount_point", lambda path: "/ssd" if "ssd" in path else "/")
         monkeypatch.setattr(os, "link", lambda *_paths, **_options: os.stat("/none"))
     monkeypatch.setattr(os, "fsync", lambda _descriptor: None)
     return made
@@ -177,7 +177,7 @@ def unmanaged(member: Member, request: pytest.FixtureRequest) -> Member:
     member.files.clear()
     member.written = member.loaded = None if request.param == "container" else "theirs"
     member.former_data = VOLUME
-    member.keeper = Keeper("docker", "kv", restarts="always") if request.param == "container" else None
+    member.keeper = Supervisor("docker", "kv", restarts="always") if request.param == "container" else None
     member.process = Etcd(member, THEIRS, member.release("3.6.14") + "/etcd")
     member.calls.clear()
     return member
@@ -233,13 +233,13 @@ def test_an_adoption_that_is_killed_anywhere_is_run_again(unmanaged: Member, mon
             unmanaged.idle_keeper = unmanaged.keeper
         update(unmanaged, moved(unmanaged, "ssd"))
         assert running(unmanaged).environment["ETCD_DATA_DIR"] == f"{unmanaged.root}/ssd"
-        Handover(unmanaged.context()).run()
+        Unadoption(unmanaged.context()).run()
     assert at > 20
 
 
 def test_the_former_unit_gets_the_data_back(unmanaged: Member) -> None:
     update(unmanaged, moved(unmanaged, "ssd"))
-    Handover(unmanaged.context()).run()
+    Unadoption(unmanaged.context()).run()
     assert running(unmanaged).environment == THEIRS
     assert len(theirs(unmanaged)) == unmanaged.starts
     assert not (unmanaged.root / "ssd" / "member" / "wal" / "0.wal").exists()
@@ -251,12 +251,12 @@ def test_the_data_comes_back_if_the_former_container_is_gone(
 ) -> None:
     update(unmanaged, moved(unmanaged, "ssd"))
 
-    def restore(_self: FakeKeepers, _keeper: Keeper) -> None:
+    def restore(_self: FakeKeepers, _keeper: Supervisor) -> None:
         raise ServiceError("No such container: kv.")
 
     monkeypatch.setattr(FakeKeepers, "restore", restore)
     with pytest.raises(ServerFailed, match="It runs as before"):
-        Handover(unmanaged.context()).run()
+        Unadoption(unmanaged.context()).run()
     assert running(unmanaged).environment["ETCD_DATA_DIR"] == f"{unmanaged.root}/ssd"
     assert not update(unmanaged, moved(unmanaged, "ssd")).changed
 
@@ -271,12 +271,12 @@ def test_a_return_that_is_killed_anywhere_is_continued_by_either_kind(
         unmanaged.calls.clear()
         unmanaged.kill_at = at
         try:
-            Handover(unmanaged.context()).run()
+            Unadoption(unmanaged.context()).run()
             break
         except Killed:
             unmanaged.kill_at = 0
         if at % 2:
-            Handover(unmanaged.context()).run()
+            Unadoption(unmanaged.context()).run()
             assert running(unmanaged).environment == THEIRS
     assert at > 20
 

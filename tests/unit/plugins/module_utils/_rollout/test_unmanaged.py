@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
@@ -29,7 +29,7 @@ def unmanaged(formed: Host, request: pytest.FixtureRequest) -> Host:
     formed.files.clear()
     formed.written = formed.loaded = None if request.param == "container" else request.param
     formed._run()
-    formed.keeper = Keeper("docker", "etcd1", restarts="always") if request.param == "container" else None
+    formed.keeper = Supervisor("docker", "etcd1", restarts="always") if request.param == "container" else None
     formed.calls.clear()
     return formed
 
@@ -84,7 +84,7 @@ def test_killed_adoption_can_still_be_rolled_back(unmanaged: Host, tmp_path: Pat
 
 def test_what_ran_a_server_before_it_was_stopped_is_noted(formed: Host) -> None:
     """A container may start it again at any time, as when it fails and has a restart policy."""
-    for unit, keeper in (("theirs", None), (None, Keeper("docker", "etcd1", restarts="always"))):
+    for unit, keeper in (("theirs", None), (None, Supervisor("docker", "etcd1", restarts="always"))):
         formed.files.clear()
         formed.files.end_adoption({})
         formed.written = formed.loaded = unit
@@ -98,7 +98,7 @@ def test_what_ran_a_server_before_it_was_stopped_is_noted(formed: Host) -> None:
 
 def test_a_pod_that_is_back_beside_the_server_is_stopped(formed: Host) -> None:
     """kubeadm has written its manifest again."""
-    formed.idle_keeper = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    formed.idle_keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     before = running(formed).pid
     result = update(formed, request_for(formed, action="sync_files"))
     assert formed.calls == ["retire"]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
 
@@ -46,7 +46,7 @@ def test_what_a_server_is_part_of(
     monkeypatch.setattr(_process, "systemd_unit", lambda _pid: unit)
     monkeypatch.setattr(other_services, "read_text", lambda _path: cgroup)
     monkeypatch.setattr(_process, "in_container", lambda _pid: True)
-    of_kubeadm = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    of_kubeadm = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     monkeypatch.setattr(
         other_services, "find_pod_by_arguments", lambda own: of_kubeadm if "--name=control1" in own else None
     )
@@ -79,8 +79,8 @@ def test_units_of_nixos_are_made_from_its_configuration(tmp_path: Path, monkeypa
 def test_the_program_that_contains_a_member(monkeypatch: pytest.MonkeyPatch) -> None:
     log = "/var/lib/rancher/k3s/server/db/etcd/member/wal/0000000000000000-0000000000000000.wal"
     files = {7: ["/dev/null"], 8: [log], 9: [log]}
-    monkeypatch.setattr(_process, "every", lambda: list(files))
-    monkeypatch.setattr(_process, "files", files.get)
+    monkeypatch.setattr(_process, "all_pids", lambda: list(files))
+    monkeypatch.setattr(_process, "open_files", files.get)
     monkeypatch.setattr(_process, "is_etcd", lambda pid: pid == 8)
     monkeypatch.setattr(_process, "executable", {9: "/var/lib/rancher/k3s/data/current/bin/k3s"}.get)
     keeper = other_services.find_embedding_process()

@@ -14,10 +14,17 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedProcess, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedProcess,
+    ObservedService,
+    Supervisor,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import Engine
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import Places, note_origin
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation import (
+    DataDirectories,
+    record_original_directories,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import host_path_candidates, parse_mountinfo
@@ -71,14 +78,14 @@ def manifest(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     path.write_text(MANIFEST)
     (tmp_path / "config.yaml").write_text(f"kind: KubeletConfiguration\nstaticPodPath: {path.parent}\n")
     commands = {7: ("/usr/bin/kubelet", "--config", f"{tmp_path}/config.yaml"), 8: ARGUMENTS}
-    monkeypatch.setattr(_process, "every", lambda: sorted(commands))
+    monkeypatch.setattr(_process, "all_pids", lambda: sorted(commands))
     monkeypatch.setattr(_process, "arguments", commands.get)
     return path
 
 
 def test_a_static_pod_is_known_by_its_command(manifest: Path) -> None:
     keeper = static_pods.find_pod_by_arguments(ARGUMENTS)
-    assert keeper == Keeper("kubelet", str(manifest))
+    assert keeper == Supervisor("kubelet", str(manifest))
     assert static_pods.find_pod_by_arguments(("etcd", "--name=other", "--data-dir=/var/lib/etcd")) is None
     assert static_pods.find_pod_by_arguments(("etcd",)) is None
 
@@ -88,14 +95,14 @@ def test_a_manifest_is_kept_and_comes_back(manifest: Path) -> None:
     static_pods.remove_manifest(str(manifest))
     kept = manifest.parents[1] / "etcd.yaml"
     assert (manifest.exists(), kept.read_text()) == (False, MANIFEST)
-    assert static_pods.find_pod_by_arguments(ARGUMENTS) == Keeper("kubelet", str(manifest)), (
+    assert static_pods.find_pod_by_arguments(ARGUMENTS) == Supervisor("kubelet", str(manifest)), (
         "a killed run has got this far"
     )
     static_pods.restore(str(manifest))
     assert (manifest.read_text(), kept.exists()) == (MANIFEST, False)
 
 
-def taken_over(keeper: Keeper | None) -> None:
+def taken_over(keeper: Supervisor | None) -> None:
     """Refuse to adopt its server if it has a problem, as a plan does."""
     if keeper is not None and keeper.problem:
         raise Refused(keeper.problem, remedy=keeper.remedy)
@@ -121,10 +128,10 @@ def test_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch: pytest.Mon
 
 def test_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(static_pods, "_DEFAULT_MANIFEST_DIRECTORY", str(manifest.parent))
-    monkeypatch.setattr(_process, "every", lambda: [8])
+    monkeypatch.setattr(_process, "all_pids", lambda: [8])
 
     def start() -> None:
-        monkeypatch.setattr(_process, "every", lambda: [7, 8])
+        monkeypatch.setattr(_process, "all_pids", lambda: [7, 8])
         taken_over(static_pods.find_pod_by_arguments(ARGUMENTS))
 
     tried(
@@ -186,7 +193,7 @@ def server(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
     monkeypatch.setattr(supervisor_search, "find_pod_by_arguments", lambda _arguments: None)
     monkeypatch.setattr(_process, "ancestors", lambda _pid: [70, 1])
-    monkeypatch.setattr(_process, "every", list)
+    monkeypatch.setattr(_process, "all_pids", list)
     monkeypatch.setattr(supervisor_search, "host_data_dir", lambda _pid: "/var/lib/etcd")
 
 
@@ -308,7 +315,7 @@ def test_what_a_server_would_lose_with_its_container(monkeypatch: pytest.MonkeyP
         monkeypatch.setattr(
             supervisor_search,
             "find_pod_by_arguments",
-            lambda _words: Keeper("kubelet", "/pods/etcd.yaml") if in_pod else None,
+            lambda _words: Supervisor("kubelet", "/pods/etcd.yaml") if in_pod else None,
         )
         monkeypatch.setattr(_process, "has_own_network", lambda _pid: own_network)
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
@@ -357,7 +364,7 @@ def test_the_unit_whose_container_may_have_no_name(
     config = engines.containers[0]["Config"]
     config["Cmd"] = ["etcd", "--name=kv"]
     words = ("/usr/bin/docker", "run", *options, config["Image"], *given)
-    monkeypatch.setattr(_process, "every", lambda: [60])
+    monkeypatch.setattr(_process, "all_pids", lambda: [60])
     monkeypatch.setattr(_process, "arguments", lambda _pid: words)
     monkeypatch.setattr(_process, "systemd_unit", lambda _pid: "etcd.service")
     keeper = supervisor_search.find_supervisor(71, "etcd", engines)
@@ -406,7 +413,7 @@ def test_a_container_stops_for_good_and_starts_as_before(monkeypatch: pytest.Mon
     engines = Engines(restarts=policy)
     keeper = supervisor_search.find_supervisor(71, "etcd", engines)
     assert keeper is not None
-    control = supervisors.Keepers(SystemdService("etcd", no_command), engines)
+    control = supervisors.SupervisorControl(SystemdService("etcd", no_command), engines)
     control.stop(keeper, 71)
     control.restore(keeper)
     assert engines.calls == [
@@ -426,7 +433,9 @@ def test_a_container_that_cannot_be_stopped_keeps_its_restart_policy() -> None:
 
     engines = Hung()
     with pytest.raises(ServiceError, match="cannot stop container"):
-        supervisors.Keepers(SystemdService("etcd", no_command), engines).stop(Keeper("docker", "etcd1", "always"), 71)
+        supervisors.SupervisorControl(SystemdService("etcd", no_command), engines).stop(
+            Supervisor("docker", "etcd1", "always"), 71
+        )
     assert engines.calls == ["update --restart=no etcd1", "stop --time=30 etcd1", "update --restart=always etcd1"]
 
 
@@ -458,19 +467,19 @@ def adoptable_service(run: t.Any, files: Files) -> AdoptableService:
 def test_a_server_that_does_not_stop_goes_on_as_before(manifest: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
     monkeypatch.setattr(supervisors, "STOP_TIMEOUT_SECONDS", 0.0)
-    control = supervisors.Keepers(SystemdService("etcd", no_command), no_command)
+    control = supervisors.SupervisorControl(SystemdService("etcd", no_command), no_command)
     with pytest.raises(ServiceError, match="did not stop its server"):
-        control.stop(Keeper("kubelet", str(manifest)), 8)
+        control.stop(Supervisor("kubelet", str(manifest)), 8)
     assert manifest.exists()
 
     def mend() -> None:
         monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
-        control.stop(Keeper("kubelet", str(manifest)), 8)
+        control.stop(Supervisor("kubelet", str(manifest)), 8)
 
     tried(
         "module_utils/_unmanaged/supervisors.py",
         "Check the log of kubelet.",
-        lambda: control.stop(Keeper("kubelet", str(manifest)), 8),
+        lambda: control.stop(Supervisor("kubelet", str(manifest)), 8),
         mend,
     )
 
@@ -482,7 +491,7 @@ def test_a_server_in_a_container_is_that_of_its_future_unit(
     """Once the collection manages it, nothing looks for containers."""
     if managed:
         (tmp_path / "etcd.env").touch()
-    keeper = Keeper("docker", "etcd1")
+    keeper = Supervisor("docker", "etcd1")
     process = ObservedProcess(71, "/usr/local/bin/etcd", {"ETCD_CERT_FILE": "certs/a.pem", "ETCD_NAME": "a"}, 0.0)
     monkeypatch.setattr(_process, "working_directory", lambda _pid: "/opt")
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=False))
@@ -516,7 +525,7 @@ def test_a_keeper_that_is_to_start_its_server_again(
     monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 0)
     monkeypatch.setattr(supervisors, "KUBELET_DELAY_SECONDS", 0.0)
     files = Files(str(tmp_path / "etcd"))
-    files.save_previous(unit=None, unmanaged=True, keeper=Keeper("kubelet", str(manifest)))
+    files.save_previous(unit=None, unmanaged=True, keeper=Supervisor("kubelet", str(manifest)))
     files.write_environment({"ETCD_NAME": "a"})
     service = adoptable_service(no_command, files)
     assert service.observed().state == "activating"
@@ -546,7 +555,7 @@ def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: py
         container(9, "monitoring", "/", day=21, image="quay.io/prometheus/node-exporter"),
     ]
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert supervisor_search.find_idle_supervisor(str(data), service, engines) == Keeper(
+    assert supervisor_search.find_idle_supervisor(str(data), service, engines) == Supervisor(
         "docker", "etcd1", restarts="always"
     )
     Path(service.path).parent.mkdir(parents=True)
@@ -563,7 +572,9 @@ def test_the_container_that_may_start_a_server_again(data: Path, monkeypatch: py
 def test_the_pod_that_may_start_a_server_again(data: Path, manifest: Path) -> None:
     manifest.write_text(f"{MANIFEST}  volumes:\n  - hostPath:\n      path: {data}\n")
     service = SystemdService("etcd", no_command, root=str(data.parent))
-    assert supervisor_search.find_idle_supervisor(str(data), service, no_command) == Keeper("kubelet", str(manifest))
+    assert supervisor_search.find_idle_supervisor(str(data), service, no_command) == Supervisor(
+        "kubelet", str(manifest)
+    )
 
 
 @pytest.mark.parametrize("runs_it", [False, True])
@@ -575,7 +586,7 @@ def test_a_manifest_that_was_written_again(
     monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
     monkeypatch.setattr(_process, "has_wal_open", lambda _pid: runs_it)
     monkeypatch.setattr(_process, "is_etcd", lambda _pid: True)
-    keeper = Keeper("kubelet", str(manifest))
+    keeper = Supervisor("kubelet", str(manifest))
     files = Files(str(tmp_path / "etcd"))
     files.save_previous(unit=None, unmanaged=True, keeper=keeper)
     files.write_environment({"QUORUM_CONFIG_DIGEST": "1"})
@@ -604,7 +615,7 @@ def test_a_container_that_its_former_tool_has_started_again(tmp_path: Path, monk
     monkeypatch.setattr(adoptable, "find_containerized_server", lambda _path: 71)
     monkeypatch.setattr(_process, "has_wal_open", lambda _pid: True)
     files = Files(str(tmp_path / "etcd"))
-    files.save_previous(unit=None, unmanaged=True, keeper=Keeper("docker", "etcd1"))
+    files.save_previous(unit=None, unmanaged=True, keeper=Supervisor("docker", "etcd1"))
     files.write_environment({"QUORUM_CONFIG_DIGEST": "1"})
     files.finish_update()
     assert adoptable_service(Engines(), files).observed().main_pid == 71
@@ -628,10 +639,10 @@ def test_containers_that_reach_a_server_by_its_name(monkeypatch: pytest.MonkeyPa
 def test_a_container_that_has_its_data_back(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """After a rollback, or when the former container is in charge again, the variables name other directories."""
     files = Files(str(tmp_path / "etcd"))
-    files.save_previous(unit="the former one", unmanaged=True, keeper=Keeper("podman", "kv"))
-    note_origin(files, Places.of("/volumes/kv/_data"))
+    files.save_previous(unit="the former one", unmanaged=True, keeper=Supervisor("podman", "kv"))
+    record_original_directories(files, DataDirectories.of("/volumes/kv/_data"))
     monkeypatch.setattr(SystemdService, "observed", lambda _self: ObservedService("etcd", exists=True))
     monkeypatch.setattr(supervisor_search, "data_in_containers", lambda: {71: "/volumes/kv/_data"})
-    monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: Keeper("podman", "kv"))
+    monkeypatch.setattr(adoptable, "find_supervisor", lambda *_arguments: Supervisor("podman", "kv"))
     observed = adoptable_service(no_command, files).observed()
     assert (observed.main_pid, observed.state) == (71, "active")

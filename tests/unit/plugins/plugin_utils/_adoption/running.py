@@ -23,8 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Status,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_of
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import of_unit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_for_flag
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import unit_directives
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 
 
@@ -66,7 +66,7 @@ def _server(
     tool: Tool, host: str, address: str, own: dict[str, t.Any], members: tuple[Member, ...], member: Member
 ) -> ObservedServer:
     data_dir = str(own.get("data-dir", f"/var/lib/{tool.service}"))
-    environment = {variable_of(name): str(value) for name, value in own.items()}
+    environment = {variable_for_flag(name): str(value) for name, value in own.items()}
     status = Status(member.id, member.id[0] * 4, tool.version, leader_id=members[0].id)
     observed = ObservedHost(
         nonce=host,
@@ -80,7 +80,7 @@ def _server(
             tool.program,
             environment,
             0.0,
-            surroundings={name: tuple(values) for name, values in of_unit(tool.unit or "").items()},
+            surroundings={name: tuple(values) for name, values in unit_directives(tool.unit or "").items()},
             package="etcd-server" if tool.program == "/usr/bin/etcd" else "",
         ),
         local=ObservedEndpoint(f"https://{bracketed(address)}:2379", True, "", Versions(tool.version), status, members),

@@ -12,18 +12,21 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.config_file import parse_file
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.container_mappings import (
-    seen_from_host,
-    volume_of,
+    containing_volume,
+    translate_to_host,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import parse_flags
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import hidden_directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import changes_in_effect, differences
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import (
+    changes_in_effect,
+    find_adoption_obstacles,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import specs_of, written
 
@@ -38,7 +41,7 @@ class Case:
     file: str = ""
     variables: tuple[str, ...] = ()
     changes: tuple[str, ...] = ()
-    keeper: Keeper | None = None
+    keeper: Supervisor | None = None
 
 
 CASES = {
@@ -83,7 +86,7 @@ CASES |= {
         f"--name=default --data-dir={_VOLUME}",
         variables=(f"etcd_former_data_dir: {_VOLUME}",),
         changes=("log: docker logs kv → journalctl --unit=etcd",),
-        keeper=Keeper("docker", "kv"),
+        keeper=Supervisor("docker", "kv"),
     ),
 }
 
@@ -97,20 +100,20 @@ CASES |= {
         " --initial-advertise-peer-urls=http://127.0.0.1:2380",
         variables=("kv: {etcd_name: default, etcd_address: 127.0.0.1}",),
         changes=(_LOG,),
-        keeper=Keeper("docker", "kv", ports={"2379": ("127.0.0.1:2379",)}),
+        keeper=Supervisor("docker", "kv", ports={"2379": ("127.0.0.1:2379",)}),
     ),
     "published as other ports": Case(
         f"{_IN_CONTAINER} --advertise-client-urls=http://192.0.2.11:8379"
         " --initial-advertise-peer-urls=http://192.0.2.11:3380",
         variables=("etcd_client_port: 8379", "etcd_peer_port: 3380", "etcd_listen_address: 0.0.0.0"),
         changes=(_LOG,),
-        keeper=Keeper("docker", "kv", ports={"2379": ("0.0.0.0:8379",), "2380": ("0.0.0.0:3380",)}),
+        keeper=Supervisor("docker", "kv", ports={"2379": ("0.0.0.0:8379",), "2380": ("0.0.0.0:3380",)}),
     ),
     "published for clients only": Case(
         f"{_IN_CONTAINER} --advertise-client-urls=http://192.0.2.11:2379 --initial-advertise-peer-urls=http://kv:2380",
         variables=("etcd_address: kv", "listen-peer-urls: http://127.0.0.1:2380"),
         changes=(_LOG,),
-        keeper=Keeper("docker", "kv", ports={"2379": ("0.0.0.0:2379",)}),
+        keeper=Supervisor("docker", "kv", ports={"2379": ("0.0.0.0:2379",)}),
     ),
 }
 
@@ -118,7 +121,7 @@ CASES |= {
 def server_of(case: Case) -> ObservedServer:
     settings = parse_flags(case.flags.split()) if case.flags else parse_file(case.file.encode())
     if case.keeper is not None and case.keeper.ports is not None:
-        settings = seen_from_host(settings, case.keeper.ports)
+        settings = translate_to_host(settings, case.keeper.ports)
     named = {name.removeprefix("ETCD_").lower().replace("_", "-"): value for name, value in settings.items()}
     (server,) = cluster(Tool(lambda _name, _address: named), "kv", names=[named.get("name", "default")])
     process = server.observed.process
@@ -138,14 +141,14 @@ def test_what_is_written_is_valid_and_changes_only_what_is_named(name: str) -> N
     assert [str(error) for error in check([spec])] == []
     desired = desired_member(spec)
     assert tuple(map(str, changes_in_effect(desired, server.observed))) == case.changes
-    assert list(differences(desired, server.member, server.observed, None)) == []
+    assert list(find_adoption_obstacles(desired, server.member, server.observed, None)) == []
     assert not hidden_directory(desired.data_dir)
-    assert not volume_of(desired.data_dir)
+    assert not containing_volume(desired.data_dir)
 
 
 def test_a_member_with_several_peer_urls_is_told_how_to_have_one() -> None:
     urls = "http://192.0.2.11:2380,http://192.0.2.11:7001"
     server = server_of(Case(f"--name=kv --listen-peer-urls={urls} --initial-advertise-peer-urls={urls}"))
     (spec,) = specs_of(written([server]), [server])
-    ((_reason, remedy),) = differences(desired_member(spec), server.member, server.observed, None)
+    ((_reason, remedy),) = find_adoption_obstacles(desired_member(spec), server.member, server.observed, None)
     assert f"etcdctl member update {server.member.id} --peer-urls=http://192.0.2.11:2380" in remedy

@@ -10,7 +10,7 @@ import typing as t
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Keeper, ObservedHost, ObservedPath
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedPath, Supervisor
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
     ObservedServer,
@@ -203,7 +203,7 @@ def test_a_proxy_is_no_second_host_of_a_member() -> None:
 def test_the_etcd_of_something_else_is_left_to_it() -> None:
     servers = cluster(PLAIN, *HOSTS)
     (other,) = cluster(PLAIN, "control1", number=2)
-    other = change(other, "service", keeper=Keeper("owner", "k3s", problem="its etcd is part of k3s"))
+    other = change(other, "service", keeper=Supervisor("owner", "k3s", problem="its etcd is part of k3s"))
     other = dataclasses.replace(change(other, process=None, local=None), services=("",))
     assert list(content([*servers, other])["hosts"]) == [*HOSTS]
     assert refusals_by_code(refused([other])) == {"no-server": ["control1 has an etcd that is part of k3s"]}
@@ -307,7 +307,7 @@ def test_a_container_that_cannot_be_left_is_no_unhealthy_server(state: str) -> N
     """Its data may be in the container itself, where the host finds none, or no port may lead to it."""
     (server,) = cluster(PLAIN, "etcd1")
     kind = "rootless" if state == "rootless" else "docker"
-    keeper = Keeper(kind, "kv", problem="its data ends with it", remedy="Mount a directory.")
+    keeper = Supervisor(kind, "kv", problem="its data ends with it", remedy="Mount a directory.")
     process = server.observed.process
     assert process is not None
     if state == "without data here":
@@ -412,7 +412,7 @@ def test_a_container_advertises_the_port_that_its_host_has_published(inside: str
     settings = {"name": "etcd1", "listen-client-urls": "http://127.0.0.1:32769", "advertise-client-urls": inside}
     (server,) = cluster(Tool(lambda _name, _address: settings), "etcd1")
     assert server.observed.process is not None
-    keeper = Keeper("docker", "kv", ports={"2379": ("127.0.0.1:32769",)})
+    keeper = Supervisor("docker", "kv", ports={"2379": ("127.0.0.1:32769",)})
     variables = content([change(server, process=dataclasses.replace(server.observed.process, keeper=keeper))])["vars"]
     assert variables["etcd_client_port"] == 32769
     assert ":2379" not in str(variables)

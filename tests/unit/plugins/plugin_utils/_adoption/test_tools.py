@@ -24,7 +24,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validate_cluster import check
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import changes_in_effect, differences
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.adoption import (
+    changes_in_effect,
+    find_adoption_obstacles,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 
@@ -301,7 +304,7 @@ def test_a_run_changes_nothing_in_effect(tool: str) -> None:
         desired = desired_member(spec)
         named = ["IOSchedulingClass", "Nice"] if tool == "autobase" else []
         assert [change.key for change in changes_in_effect(desired, server.observed)] == named
-        assert list(differences(desired, server.member, server.observed, None)) == []
+        assert list(find_adoption_obstacles(desired, server.member, server.observed, None)) == []
 
 
 @pytest.mark.parametrize("tool", CLUSTERS)

@@ -17,12 +17,12 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir import (
-    existing,
+    common_default_directory,
+    existing_path,
     is_parsed_as_inventory,
-    keep_out,
-    shared,
+    move_out_of_inventory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     KINDS,
@@ -56,7 +56,7 @@ class Inventory:
 
     def keep_out(self, *sources: Path, check_mode: bool = False) -> tuple[list[str], list[str]]:
         named = {path: variable for variable, path in self.paths.items()}
-        return keep_out(named, [str(source) for source in sources], check_mode=check_mode)
+        return move_out_of_inventory(named, [str(source) for source in sources], check_mode=check_mode)
 
     def trusts(self) -> set[str]:
         found = Directory(self.paths["etcd_tls_dir"]).trusts() or {}
@@ -96,10 +96,10 @@ def test_earlier_directories_are_moved_out_of_an_inventory(tmp_path: Path, given
     assert inventory.keep_out(*sources) == ([], [])
     # what plays and people have named so far
     former = inventory.directory / "pki" / "etcd"
-    assert existing(str(former)) == inventory.paths["etcd_tls_dir"]
+    assert existing_path(str(former)) == inventory.paths["etcd_tls_dir"]
     assert Directory(str(former)).for_clients()
     snapshot = "backups/etcd/etcd-20261217T160000Z-etcd1.db"
-    assert Path(existing(str(inventory.directory / snapshot))).exists()
+    assert Path(existing_path(str(inventory.directory / snapshot))).exists()
 
 
 def test_beside_a_single_file_they_stay(tmp_path: Path) -> None:
@@ -141,7 +141,9 @@ def test_a_name_that_somebody_chose_stays_and_is_reported(tmp_path: Path) -> Non
     inventory = Inventory(tmp_path)
     status = str(inventory.directory / "status.json")
     for path, count in ((status, 1), (str(inventory.directory / ".status.json"), 0), (str(tmp_path / "x.json"), 0)):
-        notes, warnings = keep_out({path: "etcd_status_file"}, [str(inventory.directory)], check_mode=False)
+        notes, warnings = move_out_of_inventory(
+            {path: "etcd_status_file"}, [str(inventory.directory)], check_mode=False
+        )
         assert not notes
         assert [("etcd_status_file" in warning) for warning in warnings] == [True] * count
     assert not is_parsed_as_inventory(status, [str(inventory.directory / "hosts"), "etcd1,"])
@@ -149,10 +151,10 @@ def test_a_name_that_somebody_chose_stays_and_is_reported(tmp_path: Path) -> Non
 
 def test_a_cluster_in_two_inventories_has_one_directory(tmp_path: Path) -> None:
     first, second = (str(tmp_path / name / ".etcd/pki/etcd") for name in "ab")
-    assert shared([first, second]) == first
+    assert common_default_directory([first, second]) == first
     Path(second).mkdir(parents=True)
-    assert shared([first, second, first]) == second
-    assert not shared([first, "/srv/pki"])
+    assert common_default_directory([first, second, first]) == second
+    assert not common_default_directory([first, "/srv/pki"])
 
 
 @pytest.mark.parametrize("inventory_dir", [None, "", "None"])
@@ -172,6 +174,6 @@ def test_hosts_without_an_inventory_belong_to_the_first_of_the_run(tmp_path: Pat
 def test_a_lock_on_the_directory_of_the_inventory_blocks_nothing(tmp_path: Path) -> None:
     """Any user who can read the directory can take such a lock."""
     inventory = Inventory(tmp_path, former="pki")
-    with held(str(inventory.directory)):
+    with file_lock(str(inventory.directory)):
         assert inventory.keep_out(inventory.directory)[0]
         Directory(inventory.paths["etcd_tls_dir"]).apply(Update("etcd", replace=True), NOW)

@@ -20,7 +20,7 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, known_hosts, unread_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
     TaskVariables,
-    value_of,
+    evaluate_variable,
     variables_in,
 )
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
@@ -146,7 +146,7 @@ def test_values_from_a_vault_are_text() -> None:
             return "secret"
 
     templar: t.Any = types.SimpleNamespace(template=lambda value: value)
-    assert value_of(templar, "a", {"a": {"b": [AnsibleVaultEncryptedUnicode()]}, "omit": "omitted"}) == {
+    assert evaluate_variable(templar, "a", {"a": {"b": [AnsibleVaultEncryptedUnicode()]}, "omit": "omitted"}) == {
         "a": {"b": ["secret"]}
     }
 

@@ -14,13 +14,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import hand_over
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import copy_for_fetch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
     OnController,
     is_on_controller,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.leftovers import mark_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.leftovers import process_mark
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.transfer import CopyingAction, TransferringAction
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -95,7 +95,7 @@ def test_the_first_good_archive_is_copied(mirror: Path, sources: list[str], file
     urls = [source if ":" in source else f"controller://{mirror}/{source}" for source in sources]
     host = mirror / "host"
     action = Action(host, urls)
-    assert action.run() == {"changed": True, "binaries": sorted([mark_of(os.getpid()), *files])}
+    assert action.run() == {"changed": True, "binaries": sorted([process_mark(os.getpid()), *files])}
     assert action._connection._shell.tmpdir == "modules", "Ansible removes it"
     assert action.readable == sorted([*files, "host"]), "also for an unprivileged become_user"
     assert not host.exists(), "nothing is left on the host"
@@ -154,7 +154,7 @@ def test_what_killed_runs_have_left_is_removed(tmp_path: Path, monkeypatch: pyte
     remote, backups, local = tmp_path / "remote", tmp_path / "backups", tmp_path / "local"
     monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(local / "own"))
     for process in (ended.pid, os.getppid()):
-        mark = mark_of(process)
+        mark = process_mark(process)
         for path in (remote / f"{process}" / mark, backups / mark, local / f"{process}" / f"restore-a{mark}" / "x.db"):
             path.parent.mkdir(parents=True, exist_ok=True)
             path.touch()
@@ -164,7 +164,7 @@ def test_what_killed_runs_have_left_is_removed(tmp_path: Path, monkeypatch: pyte
     action._execute_with_files("snapshot", {}, {}, fetch={"fetch": str(backups)})
     running = os.getppid()
     assert sorted(one.name for one in remote.iterdir()) == sorted([f"{running}", "others"])
-    assert sorted(one.name for one in backups.iterdir()) == [".gitignore", mark_of(running), "new.db"]
+    assert sorted(one.name for one in backups.iterdir()) == [".gitignore", process_mark(running), "new.db"]
     assert [one.parent.name for one in local.glob("*/restore-*")] == [f"{running}"]
 
 
@@ -189,12 +189,12 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 10))
     (tmp_path / "place").mkdir()
     with pytest.raises(DataError, match=re.escape(expected)):
-        hand_over([str(snapshot)], f"{tmp_path}/place/")
+        copy_for_fetch([str(snapshot)], f"{tmp_path}/place/")
     assert not list((tmp_path / "place").iterdir())
 
     def free() -> None:
         monkeypatch.undo()
-        hand_over([str(snapshot)], f"{tmp_path}/place")
+        copy_for_fetch([str(snapshot)], f"{tmp_path}/place")
 
     larger = tmp_path / "larger"
     larger.mkdir()
@@ -202,12 +202,12 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     tried(
         "module_utils/_machine/files.py",
         "Free space there, or set ansible_remote_tmp to a directory on a larger disk.",
-        lambda: hand_over([str(snapshot)], f"{tmp_path}/place"),
-        lambda: hand_over([str(snapshot)], str(larger)),
+        lambda: copy_for_fetch([str(snapshot)], f"{tmp_path}/place"),
+        lambda: copy_for_fetch([str(snapshot)], str(larger)),
         free,
     )
 
 
 def test_only_a_full_disk_is_called_full(tmp_path: Path) -> None:
     with pytest.raises(FileNotFoundError):
-        hand_over([str(tmp_path / "missing.db")], str(tmp_path))
+        copy_for_fetch([str(tmp_path / "missing.db")], str(tmp_path))

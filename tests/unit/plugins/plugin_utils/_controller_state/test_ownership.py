@@ -23,9 +23,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
     claim,
     claim_copies,
     directory_of_play,
-    own_copies,
     own_directory,
-    with_former_ids,
+    snapshot_copy_directory,
+    with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -309,10 +309,12 @@ def test_a_chosen_directory_is_for_all(tmp_path: Path) -> None:
 def test_a_cluster_that_has_lost_all_data_has_only_its_own_ids(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c2", "c1"))
     pki, backups = (f"{controller.top}/.etcd/{name}/etcd" for name in ("pki", "backups"))
-    assert with_former_ids(PRODUCTION, pki).ids == ("c2", "c1")
-    assert with_former_ids(STAGING, pki).ids == ()
+    assert with_recorded_ids(PRODUCTION, pki).ids == ("c2", "c1")
+    assert with_recorded_ids(STAGING, pki).ids == ()
     claim(backups, formed(PRODUCTION, "c2"))
-    assert own_copies(backups, STAGING, f"{pki}-2", reads=True) == f"{backups}-2", "copies there may not be its own"
+    assert snapshot_copy_directory(backups, STAGING, f"{pki}-2", reads=True) == f"{backups}-2", (
+        "copies there may not be its own"
+    )
 
 
 @pytest.mark.parametrize(
@@ -359,7 +361,7 @@ def test_a_cluster_that_was_made_anew_has_no_part_in_the_former_one(controller: 
     """It has the same directory, but not the backups."""
     controller.run(formed(PRODUCTION, "c1"))
     anew = formed(PRODUCTION, "c2")
-    assert with_former_ids(anew, f"{controller.top}/.etcd/pki/etcd").ids == ("c2",)
+    assert with_recorded_ids(anew, f"{controller.top}/.etcd/pki/etcd").ids == ("c2",)
     assert controller.run(anew) == "etcd"
     assert json.loads(controller.text())["ids"] == ["c2"]
 
@@ -379,10 +381,10 @@ def test_copies_of_snapshots_go_with_their_cluster(controller: Controller) -> No
         fields = {"cluster": "etcd", "member": "etcd1", "version": "3.6.16", "revision": 5, "time": 1.0, "size": 4}
         (former / f"{name}.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": cluster_id}))
     cluster, pki = formed(STAGING, "c2"), f"{controller.top}/.etcd/pki/etcd-2"
-    assert own_copies(str(former), cluster, pki, reads=True) == str(former)
-    path = own_copies(str(former), cluster, pki)
+    assert snapshot_copy_directory(str(former), cluster, pki, reads=True) == str(former)
+    path = snapshot_copy_directory(str(former), cluster, pki)
     claim_copies(path, cluster)
-    assert own_copies(str(former), cluster, pki, reads=True) == path
+    assert snapshot_copy_directory(str(former), cluster, pki, reads=True) == path
     assert sorted(file.name for file in Path(path).iterdir()) == ["b.db", "b.db.json", OWNER_FILE]
     assert sorted(file.name for file in former.iterdir()) == ["a.db", "a.db.json"]
 
@@ -396,8 +398,8 @@ def test_a_host_that_reports_another_clusters_id_gets_none_of_its_snapshots(cont
     (production / "a.db.json").write_text(json.dumps({**fields, "path": "", "cluster_id": "c1"}))
     staging = dataclasses.replace(formed(STAGING, "c2", "c1"), cluster=name)
     default, pki = str(production.with_name(name)), f"{controller.top}/.etcd/pki/{name}"
-    assert own_copies(default, staging, pki, reads=True) != str(production)
-    path = own_copies(default, staging, pki)
+    assert snapshot_copy_directory(default, staging, pki, reads=True) != str(production)
+    path = snapshot_copy_directory(default, staging, pki)
     claim_copies(path, staging)
     assert [file.name for file in Path(path).iterdir()] == [OWNER_FILE]
-    assert own_copies(default, staging, pki) == path, "the next backup uses the same directory"
+    assert snapshot_copy_directory(default, staging, pki) == path, "the next backup uses the same directory"

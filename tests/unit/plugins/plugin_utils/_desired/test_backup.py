@@ -12,14 +12,14 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text, seconds_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text, parse_duration
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
     calendar_expression,
     check_backup,
     check_timers,
     digest,
-    schedule,
+    render_schedule_files,
 )
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -52,26 +52,26 @@ OPTIONS = {
     ],
 )
 def test_periods_begin_at_the_same_time_on_every_host(every: str, expected: str) -> None:
-    assert calendar_expression(seconds_of(every)) == expected
+    assert calendar_expression(parse_duration(every)) == expected
 
 
 @pytest.mark.parametrize("every", ["1m", "15m", "1h", "6h", "1d"])
 def test_clusters_do_not_begin_at_the_same_time(every: str) -> None:
     """Those that share a repository or a host."""
     options = [{**OPTIONS, "every": every, "cluster": f"cluster {number}"} for number in range(5)]
-    files = [schedule(one) for one in options]
+    files = [render_schedule_files(one) for one in options]
     offsets = [json.loads(one["config"])["offset"] for one in files]
     assert len(set(offsets)) > 2
-    assert max(offsets) < seconds_of(every) / 2, "the program rounds to the nearest period"
+    assert max(offsets) < parse_duration(every) / 2, "the program rounds to the nearest period"
     for offset, one in zip(offsets, files):
-        assert f"OnCalendar={calendar_expression(seconds_of(every), offset)}\n" in one["timer"]
+        assert f"OnCalendar={calendar_expression(parse_duration(every), offset)}\n" in one["timer"]
         assert re.search(rf":{offset // 60:02}(/\d+)?:{offset % 60:02} UTC", one["timer"])
 
 
 @pytest.mark.parametrize("text", ["", "0m", "1", "h", "1.5h", "1h30m", "-1h", "1s"])
 def test_invalid_lengths_of_time(text: str) -> None:
     with pytest.raises(ValueError, match="is not a duration"):
-        seconds_of(text)
+        parse_duration(text)
 
 
 @pytest.mark.parametrize(("seconds", "text"), [(5, "5 s"), (130, "2 min"), (9000, "2 h"), (300000, "3 days")])
@@ -80,23 +80,23 @@ def test_lengths_of_time_for_people(seconds: float, text: str) -> None:
 
 
 def test_the_files_of_the_timer() -> None:
-    files = schedule({**OPTIONS, "environment": {"RESTIC_PASSWORD": "a b", "ETCDCTL_USER": None}})
+    files = render_schedule_files({**OPTIONS, "environment": {"RESTIC_PASSWORD": "a b", "ETCDCTL_USER": None}})
     assert set(files) == {"config", "environment", "service", "timer"}
     assert json.loads(files["config"])["keep"] == 7 * 86400
     assert files["environment"].splitlines()[1:] == ['RESTIC_PASSWORD="a b"']
     assert 'the etcd cluster "100%% etcd"' in files["service"]
     assert not [name for name, text in files.items() if "a b" in text and name != "environment"]
-    assert json.loads(schedule({**OPTIONS, "cluster": 2024})["config"])["cluster"] == "2024"
-    assert digest(files) != digest(schedule(OPTIONS))
-    assert digest(schedule({**OPTIONS, "every": "soon"})) == ""
+    assert json.loads(render_schedule_files({**OPTIONS, "cluster": 2024})["config"])["cluster"] == "2024"
+    assert digest(files) != digest(render_schedule_files(OPTIONS))
+    assert digest(render_schedule_files({**OPTIONS, "every": "soon"})) == ""
 
 
 def test_the_log_is_archived_unless_that_is_turned_off() -> None:
-    files = schedule({**OPTIONS, "log_every": "1m"})
+    files = render_schedule_files({**OPTIONS, "log_every": "1m"})
     assert json.loads(files["config"])["log_every"] == 60
     assert set(files) == {"config", "environment", "service", "timer", "log_service"}
     for value in ("0", 0, False, "false", "", None):
-        assert "log_service" not in schedule({**OPTIONS, "log_every": value})
+        assert "log_service" not in render_schedule_files({**OPTIONS, "log_every": value})
 
 
 @pytest.mark.parametrize(
@@ -109,14 +109,14 @@ def test_the_log_is_archived_unless_that_is_turned_off() -> None:
     ],
 )
 def test_the_units_see_the_files_that_they_need(changes: dict[str, t.Any], sees: bool) -> None:
-    files = schedule({**OPTIONS, "log_every": "1m", **changes})
+    files = render_schedule_files({**OPTIONS, "log_every": "1m", **changes})
     for unit in ("service", "log_service"):
         assert f"PrivateTmp={'false' if sees else 'true'}\n" in files[unit]
 
 
 def test_the_units_have_the_proxy_of_the_hosts_logins() -> None:
     """Else a repository behind a proxy gets the backups that are taken by hand, and never a scheduled one."""
-    files = schedule({**OPTIONS, "log_every": "1m"})
+    files = render_schedule_files({**OPTIONS, "log_every": "1m"})
     for unit in ("service", "log_service"):
         before, own = re.findall(r"EnvironmentFile=(.+)", files[unit])
         assert (before, own) == ("-/etc/environment", f"{OPTIONS['config_dir']}/backup.env")
@@ -235,10 +235,12 @@ def test_remedies() -> None:
 @pytest.mark.parametrize("unit", ["service", "log_service"])
 def test_the_units_are_confined(unit: str) -> None:
     options = {**OPTIONS, "log_every": "1m", "directory": '/srv/100% "$safe"'}
-    local = schedule(options)[unit].splitlines()
+    local = render_schedule_files(options)[unit].splitlines()
     assert {"NoNewPrivileges=yes", "ProtectSystem=strict", "SystemCallFilter=@system-service"} <= set(local)
     assert r'ReadWritePaths="-/srv/100%% \"$safe\"" "-/srv/metrics" "-/etc/etcd/programs"' in local
     assert r'ExecStartPre=-+/bin/mkdir -p -m 0700 "/srv/100%% \"$$safe\""' in local
-    with_restic = schedule({**options, "environment": {"RESTIC_REPOSITORY": "/usr/local/restic/etcd"}})[unit]
+    with_restic = render_schedule_files({**options, "environment": {"RESTIC_REPOSITORY": "/usr/local/restic/etcd"}})[
+        unit
+    ]
     assert "ProtectSystem=full\n" in with_restic
     assert '"-/usr/local/restic"\n' in with_restic

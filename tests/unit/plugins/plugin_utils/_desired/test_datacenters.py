@@ -12,9 +12,13 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, serving, with_roles
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
+    STANDS_BY,
+    voting_datacenters,
+    with_standby_roles,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import unit_of, unit_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit, unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, errors_of, spec
@@ -53,12 +57,12 @@ def observed(learners: t.Container[int] = (), *, quorum: bool = True, blank: boo
     [((3, 4), ("fra",)), ((1, 2), ("ams",)), ((4,), ("fra", "ams")), ((), ("fra", "ams"))],
 )
 def test_the_members_tell_who_serves(learners: tuple[int, ...], expected: tuple[str, ...], *, quorum: bool) -> None:
-    assert serving(sides(), observed(learners, quorum=quorum)) == expected
+    assert voting_datacenters(sides(), observed(learners, quorum=quorum)) == expected
 
 
 def test_the_data_center_of_the_first_host_serves_at_first() -> None:
-    assert serving(sides(), observed(blank=True)) == ("fra",)
-    assert not any(spec.stands_by for spec in with_roles(sides("here", "here"), observed(blank=True)))
+    assert voting_datacenters(sides(), observed(blank=True)) == ("fra",)
+    assert not any(spec.stands_by for spec in with_standby_roles(sides("here", "here"), observed(blank=True)))
 
 
 def test_only_hosts_that_stand_by_were_seen() -> None:
@@ -68,14 +72,14 @@ def test_only_hosts_that_stand_by_were_seen() -> None:
         assert host.local is not None
         hosts[name] = dataclasses.replace(host, local=dataclasses.replace(host.local, members=None))
     seen = sides()[:2]
-    assert serving(seen, hosts) == ()
-    assert all(spec.stands_by for spec in with_roles(seen, hosts))
-    assert not any(spec.stands_by for spec in with_roles(seen, hosts, changes=True)), "they are restored"
+    assert voting_datacenters(seen, hosts) == ()
+    assert all(spec.stands_by for spec in with_standby_roles(seen, hosts))
+    assert not any(spec.stands_by for spec in with_standby_roles(seen, hosts, changes=True)), "they are restored"
 
 
 def test_members_that_stand_by_serve_their_own_machine_and_stop_nobody() -> None:
     settings = {"quota-backend-bytes": 1, "listen-client-urls": "http://0.0.0.0:2379"}
-    specs = with_roles(sides(settings=settings), observed((3, 4)))
+    specs = with_standby_roles(sides(settings=settings), observed((3, 4)))
     assert [member.stands_by for member in specs] == [False, False, True, True]
     first, *_others, last = (desired_member(member) for member in specs)
     assert first.environment["ETCD_MAX_LEARNERS"] == last.environment["ETCD_MAX_LEARNERS"] == "64"
@@ -98,7 +102,7 @@ def test_a_cluster_that_was_in_two_goes_on_to_allow_their_learners(limit: dict[s
         hosts["etcd1"], process=dataclasses.replace(first, environment={**first.environment, **limit})
     )
     hosts["etcd4"] = observed(blank=True)["etcd4"]
-    specs = with_roles(sides("", ""), hosts)
+    specs = with_standby_roles(sides("", ""), hosts)
     assert [desired_member(member).environment.get("ETCD_MAX_LEARNERS") for member in specs] == [expected] * 4
 
 
@@ -124,7 +128,7 @@ def test_errors(specs: list[MemberSpec], expected: str) -> None:
 
 @pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
 def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
-    without, fenced = (unit_of(spec(deployment=deployment, datacenter=name)).splitlines() for name in ("", "fra"))
+    without, fenced = (render_unit(spec(deployment=deployment, datacenter=name)).splitlines() for name in ("", "fra"))
     added = [line for line in fenced if line not in without]
     assert [line for line in fenced if line not in added] == without
     condition, *watch = [line for line in added if not line.startswith("#")]

@@ -10,7 +10,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.former_settings import settings_in
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.former_settings import translate_settings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import GATES, RELEASES, SETTINGS
 
@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_tabl
 def test_a_setting_has_the_name_that_the_version_knows(
     version: str, settings: dict[str, t.Any], named: dict[str, t.Any]
 ) -> None:
-    assert settings_in(Version.parse(version), settings) == named
+    assert translate_settings(Version.parse(version), settings) == named
 
 
 @pytest.mark.parametrize("version", RELEASES[1:-1])
@@ -66,9 +66,9 @@ def test_what_the_newest_version_accepts_is_accepted_on_the_way(version: str) ->
         settings = {name: samples.get(kind)}
         if kind in samples and not validate(settings, newest):
             accepted += 1
-            assert validate(settings_in(Version.parse(version), settings), Version.parse(version)) == (), name
+            assert validate(translate_settings(Version.parse(version), settings), Version.parse(version)) == (), name
     assert accepted > 50
     for gate in GATES:
         settings = {"feature-gates": {gate: True}}
         if not validate(settings, newest):
-            assert validate(settings_in(Version.parse(version), settings), Version.parse(version)) == (), gate
+            assert validate(translate_settings(Version.parse(version), settings), Version.parse(version)) == (), gate

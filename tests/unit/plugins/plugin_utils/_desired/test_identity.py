@@ -7,7 +7,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, identity_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, cluster_identity
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
 
@@ -38,35 +38,35 @@ def with_cluster_id(observed: ObservedHost, cluster_id: str) -> ObservedHost:
 
 def test_members_show_their_cluster_also_when_they_are_down() -> None:
     scene = Scene()
-    shown = identity_of(specs_of(scene), scene.observed)
+    shown = cluster_identity(specs_of(scene), scene.observed)
     assert len(shown.ids) == 1
     assert shown.members == tuple(desired.name for desired in scene.desired)
     assert {f"{desired.host}.example:2380" for desired in scene.desired} <= set(shown.addresses)
-    assert identity_of(specs_of(scene), scene.down(1, 2, 3).observed).is_same(shown)
+    assert cluster_identity(specs_of(scene), scene.down(1, 2, 3).observed).is_same(shown)
 
 
 def test_members_outside_the_run_count() -> None:
     scene = Scene()
     listed = {url.partition("//")[2] for member in scene.listed for url in member.peer_urls}
-    shown = identity_of(specs_of(scene)[:1], scene.observed)
+    shown = cluster_identity(specs_of(scene)[:1], scene.observed)
     assert listed <= set(shown.addresses)
     assert set(shown.members) == {member.name for member in scene.listed}
 
 
 def test_what_another_cluster_has_left_on_a_host_does_not_count() -> None:
     scene = Scene()
-    present = identity_of(specs_of(scene), scene.observed).ids
+    present = cluster_identity(specs_of(scene), scene.observed).ids
     first = scene.desired[0].host
     scene.observed[first] = with_cluster_id(scene.observed[first], "abc")
-    assert identity_of(specs_of(scene), scene.observed).ids == present
+    assert cluster_identity(specs_of(scene), scene.observed).ids == present
 
 
 def test_hosts_without_a_cluster_have_no_id() -> None:
     blank = Scene(formed=False)
-    shown = identity_of(specs_of(blank), blank.observed)
+    shown = cluster_identity(specs_of(blank), blank.observed)
     assert shown.ids == ()
     assert len(shown.addresses) == 6
     first = blank.desired[0].host
     packaged = with_cluster_id(blank.observed[first], "def")
     blank.observed[first] = dataclasses.replace(packaged, data=dataclasses.replace(packaged.data, unused=True))
-    assert identity_of(specs_of(blank), blank.observed).ids == ()
+    assert cluster_identity(specs_of(blank), blank.observed).ids == ()

@@ -33,14 +33,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFiles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import refuse_free
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     KINDS,
     Directory,
     Update,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_own
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_timers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
@@ -152,7 +152,7 @@ def unreadable(obstacle: str, user: str = "etcd") -> t.Iterable[object]:
     shown = own.observed(own.signed())
     found = dataclasses.replace(shown.certificates[0], obstacle="" if user == "root" else obstacle)
     shown = dataclasses.replace(shown, certificates=(found, shown.certificates[1]))
-    return check_own([dataclasses.replace(own.SPEC, user=user)], {"etcd1": shown}, own.NOW)[0]
+    return check_user_certificates([dataclasses.replace(own.SPEC, user=user)], {"etcd1": shown}, own.NOW)[0]
 
 
 # --- errors that end a task -----------------------------------------------------------------------------------------
@@ -166,14 +166,14 @@ def raised(call: t.Callable[[], object]) -> list[object]:
     return []
 
 
-AUTHORITY, OTHER = (certificates.make_authority("etcd", NOW) for _number in range(2))
-OWN, KEY = certificates.write_authority(AUTHORITY)
+AUTHORITY, OTHER = (certificates.generate_ca("etcd", NOW) for _number in range(2))
+OWN, KEY = certificates.serialize_ca(AUTHORITY)
 LEAF = certificates.sign(AUTHORITY, certificates.make_key()[1], ["a"], NOW)
 
 
 def authority(certificate: str = OWN, key: str = KEY, now: dt.datetime = NOW) -> list[object]:
     """Somebody's authority."""
-    return raised(lambda: certificates.read_authority(certificate, key, now, path="ca.crt"))
+    return raised(lambda: certificates.load_ca(certificate, key, now, path="ca.crt"))
 
 
 def company(extension: str, **variables: t.Any) -> list[object]:
@@ -313,7 +313,7 @@ def playing(strategy: str, origin: str = "default", configured: str = "linear") 
     task = types.SimpleNamespace(play=types.SimpleNamespace(strategy=strategy))
     with mock.patch.object(constants, "config") as config:
         config.get_config_value_and_origin.return_value = (configured, origin)
-        return raised(lambda: refuse_free(task))
+        return raised(lambda: require_linear_strategy(task))
 
 
 EVENT = {"payload": {"alerts": [{"labels": {"job": "ü"}}]}, "meta": {"received_at": "2026-12-21T03:00:00.5Z"}}
@@ -324,11 +324,11 @@ def rendered(template: str) -> dict[str, t.Any]:
 
 
 def alerts(text: str) -> list[object]:
-    return raised(lambda: remedy.decoded(text))
+    return raised(lambda: remedy.parse_alerts(text))
 
 
 def received(text: str) -> list[object]:
-    return raised(lambda: remedy.moment(text))
+    return raised(lambda: remedy.parse_timestamp(text))
 
 
 def in_tenths(timeout: str) -> dict[str, int]:
@@ -382,7 +382,7 @@ CASES: dict[str, Case] = {
         authority,
         {"certificate": certificates.to_pem(OTHER.certificate) + OWN},
         {
-            "Restore the key": {"key": certificates.write_authority(OTHER)[1]},
+            "Restore the key": {"key": certificates.serialize_ca(OTHER)[1]},
             "put the certificate that matches the key first": {
                 "certificate": OWN + certificates.to_pem(OTHER.certificate)
             },

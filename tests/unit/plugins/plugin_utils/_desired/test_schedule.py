@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import digest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import schedule as files_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.test_schedule import Systemd
 

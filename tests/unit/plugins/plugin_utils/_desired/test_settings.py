@@ -12,7 +12,10 @@ from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import settings_table as _settings_table
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_checks import _CHECKS_BY_KIND, OWNED
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_checks import (
+    _CHECKS_BY_KIND,
+    RESERVED_SETTINGS,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings import environment, merge, names, setting
 from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
@@ -80,7 +83,7 @@ class TestTable:
             known = setting(name)
             assert known is not None
             default = known.default_in(version)
-            owned = name in OWNED or name.startswith("discovery")
+            owned = name in RESERVED_SETTINGS or name.startswith("discovery")
             if default and not owned and name != "data-dir" and "localhost" not in default:
                 doubled = known.replaced_by and known.replaced_by.partition("=")[0] in names(version)
                 if not doubled or version < (3, 6, 0):

@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import (
+    default_member_address,
     joining_address,
-    unset_address,
     unset_version,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import LINES, NEWEST
@@ -153,7 +153,7 @@ def test_a_changed_default_route_does_not_move_a_member(urls: str, expected: str
     )
     files = dataclasses.replace(host.files, environment=None if runs else environment)
     process = dataclasses.replace(process, environment=environment) if runs else None
-    assert unset_address(dataclasses.replace(host, system=system, files=files, process=process)) == expected
+    assert default_member_address(dataclasses.replace(host, system=system, files=files, process=process)) == expected
 
 
 @pytest.mark.parametrize(
@@ -172,13 +172,13 @@ def test_a_new_member_serves_where_the_inventory_has_its_host(named: list[str], 
     system = dataclasses.replace(
         host.system, default_address="203.0.113.1", addresses=addresses, temporary=("2001:db8::feed",)
     )
-    assert unset_address(dataclasses.replace(host, system=system), named) == expected
+    assert default_member_address(dataclasses.replace(host, system=system), named) == expected
     (member,) = cluster("3.6.16")
     assert member.process is not None
     process = dataclasses.replace(
         member.process, environment={"ETCD_INITIAL_ADVERTISE_PEER_URLS": "https://203.0.113.1:2380"}
     )
-    assert unset_address(dataclasses.replace(member, system=system, process=process), named) == "203.0.113.1"
+    assert default_member_address(dataclasses.replace(member, system=system, process=process), named) == "203.0.113.1"
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST, digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import read
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import own_settings, peer_url
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import peer_url, role_settings
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, VARIABLES, errors_of, spec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -131,7 +131,7 @@ def test_addresses_behind_a_name(
 ) -> None:
     one = spec(**BY_DNS, **changes)
     assert (one.own_addresses, one.expected_addresses) == (own, expected)
-    assert own_settings(one)["listen-peer-urls"] == [f"http://{listen}:2380"]
+    assert role_settings(one)["listen-peer-urls"] == [f"http://{listen}:2380"]
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,7 @@ def test_addresses_behind_a_name(
     ],
 )
 def test_listen_urls(changes: dict[str, t.Any], listen: str, clients: list[str]) -> None:
-    own = own_settings(spec(**changes))
+    own = role_settings(spec(**changes))
     assert own["listen-peer-urls"] == [listen]
     assert own["listen-client-urls"] == clients
 

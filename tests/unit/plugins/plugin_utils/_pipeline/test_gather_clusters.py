@@ -22,7 +22,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings_table import NEWEST
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import gather, version_at_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
+    gather_cluster,
+    version_at_step,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster, new_releases
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
@@ -84,7 +87,7 @@ def known_to_the_plan(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> Cl
     plugin = plan.ActionModule(Task(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
     with mock.patch.object(plan, "variables_in", return_value=variables_of):
         made = plugin._run({"operation": "converge", "hosts": HOSTS, "other_hosts": (), "spec": "__etcd_spec"}, known)
-    return gather("etcd", made.hosts, made.errors.get("etcd", ()), made.evaluate)
+    return gather_cluster("etcd", made.hosts, made.errors.get("etcd", ()), made.evaluate)
 
 
 def test_variables_are_validated_before_the_host_is_observed() -> None:

@@ -14,10 +14,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
     collect_members,
+    encode_host_plan,
     etcdctl_environment,
     host_plan,
     is_idle,
-    result_of,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
@@ -71,7 +71,7 @@ def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[st
         planned = only_host_plan(Plan("etcd", "x"), Cluster("etcd", (member,), observed, (), ()))
         steps = ({}, *({"action": action} for action in actions))
         planned = dataclasses.replace(planned, steps=steps, schedule={"every": every} if every else {})
-        assert result_of(planned)["restic"] == (installs and bool(names))
+        assert encode_host_plan(planned)["restic"] == (installs and bool(names))
 
 
 @pytest.mark.parametrize(("settings", "skips"), [({"auto-tls": True}, True), ({}, False)])

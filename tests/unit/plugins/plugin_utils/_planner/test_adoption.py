@@ -13,13 +13,13 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     DataMove,
-    Keeper,
     Member,
     ObservedData,
     ObservedEndpoint,
     ObservedPath,
     ObservedProcess,
     Status,
+    Supervisor,
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
@@ -183,7 +183,7 @@ def test_a_member_in_a_container_names_what_has_run_it() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
-    keeper = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     scene.change(2, process=dataclasses.replace(process, keeper=keeper))
     assert "is adopted from kubelet (/etc/kubernetes/manifests/etcd.yaml)" in step_of(scene.plan(), "etcd2").reason
 
@@ -197,7 +197,7 @@ def test_a_member_that_another_program_contains() -> None:
     scene = unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
-    scene.change(2, process=dataclasses.replace(process, keeper=other_services._owner("k3s")))
+    scene.change(2, process=dataclasses.replace(process, keeper=other_services._product_supervisor("k3s")))
 
     def leave_out() -> None:
         del scene.desired[1], scene.observed["etcd2"]
@@ -317,7 +317,7 @@ def test_unlisted_data_is_not_started(data: dict[str, str]) -> None:
 
 def test_a_container_that_may_start_again_beside_the_new_unit() -> None:
     """It fails at the moment, or was stopped by hand."""
-    keeper = Keeper("docker", "etcd1", restarts="always")
+    keeper = Supervisor("docker", "etcd1", restarts="always")
     scene = unmanaged(Scene().down(2)).change(2, "service", keeper=keeper)
     assert step_of(scene.plan(), "etcd2").action == "start"
     assert "make sure that nothing else starts it" not in warned(scene.plan())
@@ -332,7 +332,7 @@ def test_a_pod_that_runs_the_member_again() -> None:
     scene = Scene()
     process = scene.observed["etcd2"].process
     assert process is not None
-    keeper = Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
+    keeper = Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml")
     words = ("--name", "etcd2")
     contained = dataclasses.replace(process, keeper=keeper, executable="container:/etcd", arguments=words)
     step = step_of(scene.change(2, process=contained).plan(), "etcd2")
@@ -341,7 +341,7 @@ def test_a_pod_that_runs_the_member_again() -> None:
 
 
 def test_a_pod_that_is_back_is_stopped_without_a_restart() -> None:
-    scene = Scene().change(2, "service", keeper=Keeper("kubelet", "/etc/kubernetes/manifests/etcd.yaml"))
+    scene = Scene().change(2, "service", keeper=Supervisor("kubelet", "/etc/kubernetes/manifests/etcd.yaml"))
     assert actions(scene.plan()) == [{"etcd2": "sync_files"}]
 
 

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, with_roles
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY, with_standby_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import SURVIVORS, find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
@@ -63,7 +63,9 @@ class Two:
         seen = {host.name: self.world.observe(host) for host in self.world.hosts if host.reachable}
         places = self.world.datacenters
         specs = [spec(int(host[4:]), datacenter=places[host], failover_to=to) for host in seen]
-        waiting = {one.host: one.datacenter for one in with_roles(specs, seen, changes=bool(to)) if one.stands_by}
+        waiting = {
+            one.host: one.datacenter for one in with_standby_roles(specs, seen, changes=bool(to)) if one.stands_by
+        }
         return self._desired(waiting)
 
     def _desired(self, waiting: t.Mapping[str, str]) -> list[Desired]:
@@ -99,7 +101,7 @@ class Two:
             return "refused"
         places = self.world.datacenters
         specs = [spec(int(host[4:]), datacenter=places[host], restore=SURVIVORS) for host in seen]
-        waiting = {one.host: one.datacenter for one in with_roles(specs, seen, changes=True) if one.stands_by}
+        waiting = {one.host: one.datacenter for one in with_standby_roles(specs, seen, changes=True) if one.stands_by}
         desired = self._desired(waiting)
         source = find_source(SURVIVORS, "etcd", seen, "", Identity())
         options = dataclasses.replace(OPTIONS, operation=RESTORE, source=source, allow_data_loss=True)

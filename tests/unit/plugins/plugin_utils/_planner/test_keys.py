@@ -13,7 +13,12 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import restore, restore_keys, usage_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Call, Timing, outcome, take_turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import (
+    Call,
+    Timing,
+    describe_outcome,
+    take_turn,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
     RESTORE_KEYS,
@@ -104,7 +109,7 @@ def test_a_rehearsal_ends_without_the_programs_for_a_snapshot() -> None:
     next(calls)
     with pytest.raises(StopIteration):
         calls.send({"actions": []})
-    assert outcome("etcd", step, {"actions": []}) == ""
+    assert describe_outcome("etcd", step, {"actions": []}) == ""
 
 
 def test_a_follower_gets_a_snapshot_from_elsewhere() -> None:
@@ -146,8 +151,8 @@ def test_a_follower_shows_what_fills_it() -> None:
     assert (call.module, call.upload, call.options["endpoints"]) == ("usage_info", {}, [local.endpoint])
     assert set(call.options) <= set(usage_info.argument_spec()["argument_spec"])
     step = made.turns[0].steps[0]
-    assert outcome("etcd", step, {"msg": "keys: 1"}) == "cluster etcd: keys: 1"
-    assert outcome("etcd", step, {"msg": "no answer", "failed": True}) == ""
+    assert describe_outcome("etcd", step, {"msg": "keys: 1"}) == "cluster etcd: keys: 1"
+    assert describe_outcome("etcd", step, {"msg": "no answer", "failed": True}) == ""
     assert Scene().down(1, 2).refusal(operation=USAGE) == {"no-healthy-member": ["etcd"]}
 
 
@@ -155,6 +160,6 @@ def test_the_time_of_what_is_restored_is_shown() -> None:
     """The newest snapshot in a repository may be an hour old, if the log after it cannot be read."""
     snapshot = {"revision": 7000, "time": 5.0, "problem": "without the log since then: it is damaged."}
     for action in ("provide", RESTORE_KEYS):
-        text = outcome("etcd", Step("etcd1", action, ""), {"snapshot": snapshot, "msg": "1 created"})
+        text = describe_outcome("etcd", Step("etcd1", action, ""), {"snapshot": snapshot, "msg": "1 created"})
         assert re.search(r"revision 7,000 of .*1970-01-01 00:00:05 UTC.*, without the log since then", text)
     assert text.endswith("\ncluster etcd: 1 created")

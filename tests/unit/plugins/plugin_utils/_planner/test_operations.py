@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.module_calls import Timing, take_turn
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import step_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import encode_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DEFRAGMENT,
@@ -160,7 +160,7 @@ def test_a_serving_cluster_is_only_overwritten_if_that_is_allowed() -> None:
     assert order(made) == [("provide", ["etcd2"]), ("prepare", HOSTS), (RESTORE, HOSTS), ("verify", ["etcd1"])]
     assert [step.options["rehearse"] for step in made.turns[1].steps] == [False, True, False]
     assert [step.options.get("snapshot") for step in made.turns[1].steps] == [None, SNAPSHOT.place, None]
-    needs = step_of("etcd1", made, 1, at_once=True)["needs"]
+    needs = encode_host_step("etcd1", made, 1, at_once=True)["needs"]
     assert needs == ["etcd2", "etcd3"], "without the snapshot, nothing is prepared"
 
 

@@ -22,15 +22,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import O
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,
-    Keeper,
     Listener,
     ObservedBackup,
     ObservedPath,
     ObservedPolicy,
     ObservedRelease,
+    Supervisor,
     UnsafePath,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.flags import variable_for_flag
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
@@ -233,7 +233,7 @@ def with_keeper(scene: Scene | None = None, **problem: t.Any) -> Scene:
     scene = scene or unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
-    return scene.change(2, process=dataclasses.replace(process, keeper=Keeper("kubelet", "/etcd.yaml", **problem)))
+    return scene.change(2, process=dataclasses.replace(process, keeper=Supervisor("kubelet", "/etcd.yaml", **problem)))
 
 
 def with_container_client(dialed: str, scene: Scene | None = None) -> Scene:
@@ -241,7 +241,7 @@ def with_container_client(dialed: str, scene: Scene | None = None) -> Scene:
     scene = scene or unmanaged(Scene())
     process = scene.observed["etcd2"].process
     assert process is not None
-    contained = dataclasses.replace(process, keeper=Keeper("docker", "kv", ports={"2379": ("172.17.0.1:2379",)}))
+    contained = dataclasses.replace(process, keeper=Supervisor("docker", "kv", ports={"2379": ("172.17.0.1:2379",)}))
     client = ObservedClient("172.18.0.3", dialed, 2379, local=True, container="shop")
     scene.change(2, "system", addresses=("10.0.0.2", "172.17.0.1"))
     return scene.change(2, process=contained, clients=ObservedClients((client,)))
@@ -1015,14 +1015,14 @@ def started(scene: Scene) -> None:
     unmanaged(scene.observe())
 
 
-def all_down(keeper: Keeper) -> Scene:
+def all_down(keeper: Supervisor) -> Scene:
     """Unmanaged members that this has run."""
     return t.cast("Scene", shows(0, "service", keeper=keeper)(unmanaged(Scene().down(1, 2, 3))))
 
 
 def with_certificates() -> Scene:
     """An unmanaged member that uses TLS, which the inventory does not know."""
-    scene = with_process(unmanaged(Scene()), 2, **{variable_of(name): value for name, value in PEER_TLS.items()})
+    scene = with_process(unmanaged(Scene()), 2, **{variable_for_flag(name): value for name, value in PEER_TLS.items()})
     return scene.relist(2, peer_urls=("https://10.0.0.2:2380",))
 
 
@@ -1110,15 +1110,15 @@ DIFFERENCES: dict[str, Case] = {
         {"Repair it, or the quorum of its cluster, with the tools that have managed it so far.": started},
     ),
     "containers that are down": Case(
-        lambda: all_down(Keeper("docker", "kv")),
+        lambda: all_down(Supervisor("docker", "kv")),
         {"Start it the way it was run before: docker start kv.": started},
     ),
     "containers of units that are down": Case(
-        lambda: all_down(Keeper("podman", "kv", unit="kv.service")),
+        lambda: all_down(Supervisor("podman", "kv", unit="kv.service")),
         {"Start it the way it was run before: systemctl start kv.service.": started},
     ),
     "pods without their manifests": Case(
-        lambda: all_down(Keeper("kubelet", "/pods/etcd.yaml")),
+        lambda: all_down(Supervisor("kubelet", "/pods/etcd.yaml")),
         {"Start it the way it was run before: move its manifest back to /pods/etcd.yaml.": started},
     ),
 }

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedPath,
     ObservedRelease,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import find_file_changes, pending
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import find_file_changes, find_restart_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
@@ -337,13 +337,13 @@ def test_bootstrap_settings_need_no_restart() -> None:
     assert process is not None
     environment = {**process.environment, "ETCD_INITIAL_CLUSTER_STATE": "new", "ETCD_INITIAL_CLUSTER_TOKEN": "x"}
     scene.change(1, "process", environment=environment)
-    assert pending(scene.desired[0], scene.observed["etcd1"]) == ()
+    assert find_restart_changes(scene.desired[0], scene.observed["etcd1"]) == ()
     assert scene.plan().kind == "nothing"
 
 
 def test_a_blank_host_has_drift_but_nothing_pending() -> None:
     scene = Scene(formed=False)
-    assert pending(scene.desired[0], scene.observed["etcd1"]) == ()
+    assert find_restart_changes(scene.desired[0], scene.observed["etcd1"]) == ()
     assert [str(one) for one in find_file_changes(scene.desired[0], scene.observed["etcd1"])] == [
         "etcd.env: (none) → written",
         "unit: (none) → written",

@@ -21,20 +21,24 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.applie
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
     Request,
     decode_member_name,
-    request_of,
+    decode_request,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import Fields, encoded, fields
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
+    Fields,
+    encode_message,
+    fields,
+)
 
 ADD, REMOVE, UPDATE, ADD_LEARNER = range(4)
 
 
 def entry(index: int, kind: int, member: int, url: str = "", **about: t.Any) -> Fields:
     text = json.dumps({"id": member, "peerURLs": [url], **about} if url else about).encode()
-    return {1: 1, 3: index, 4: encoded({1: index, 2: kind, 3: member, 4: text})}
+    return {1: 1, 3: index, 4: encode_message({1: index, 2: kind, 3: member, 4: text})}
 
 
 def asked(*changes: tuple[t.Any, ...]) -> list[Request]:
-    requests = [request_of(entry(index, *change)) for index, change in enumerate(changes, 1)]
+    requests = [decode_request(entry(index, *change)) for index, change in enumerate(changes, 1)]
     return [request for request in requests if request is not None]
 
 
@@ -69,8 +73,11 @@ def test_a_second_learner_depends_on_a_setting() -> None:
 
 def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
     """Also what should have been refused may have happened."""
-    add: dict[int, int | bytes] = {3: 1, 4: encoded({1100: encoded({1: b"eve"}), 100: encoded({1: 1})})}
-    requests = [request for request in map(request_of, (add, {**add, 3: 2})) if request is not None]
+    add: dict[int, int | bytes] = {
+        3: 1,
+        4: encode_message({1100: encode_message({1: b"eve"}), 100: encode_message({1: 1})}),
+    }
+    requests = [request for request in map(decode_request, (add, {**add, 3: 2})) if request is not None]
     added = State(Access(revision=2, users={b"eve": frozenset()}), Membership())
     assert find_applied(requests, State(Access(), Membership()), added) == {1: True}
     assert find_applied(requests, State(Access(), Membership()), State(Access(), Membership())) == {1: False, 2: False}
@@ -80,13 +87,15 @@ def test_nothing_is_certain_if_etcd_had_other_rules() -> None:
     "named",
     [
         entry(1, ADD, 0xD3D9, "a", name="etcd2"),
-        {4: encoded({1301: encoded({1: 0xD3D9, 2: encoded({1: b"etcd2"})}), 100: b"\x08\x01"})},
-        {4: encoded({1: 7, 2: b"PUT", 3: b"/0/members/d3d9/attributes", 4: b'{"name":"etcd2"}'})},
+        {4: encode_message({1301: encode_message({1: 0xD3D9, 2: encode_message({1: b"etcd2"})}), 100: b"\x08\x01"})},
+        {4: encode_message({1: 7, 2: b"PUT", 3: b"/0/members/d3d9/attributes", 4: b'{"name":"etcd2"}'})},
     ],
 )
 def test_the_log_knows_the_names_of_members_that_have_left(named: Fields) -> None:
-    assert decode_member_name(fields(encoded(named))) == ("d3d9", "etcd2")
-    assert decode_member_name({4: encoded({4: encoded({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}) == (
+    assert decode_member_name(fields(encode_message(named))) == ("d3d9", "etcd2")
+    assert decode_member_name(
+        {4: encode_message({4: encode_message({1: b"/0/members/d3d9/attributes"}), 100: b"\x08\x01"})}
+    ) == (
         "",
         "",
     )

@@ -14,11 +14,11 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join import match_writes, writes
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
     Request,
+    decode_request,
     describe_request,
-    request_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encoded, fields
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encode_message, fields
 from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
 
 PUT, DELETE, TXN, REVOKE = 4, 5, 6, 9
@@ -27,15 +27,15 @@ SUCCESS, FAILURE = 2, 3  # branches of a transaction
 
 def put(key: bytes, value: bytes, **more: int) -> bytes:
     numbers = {"lease": 3, "ignore_value": 5, "ignore_lease": 6}
-    return encoded({1: key, 2: value, **{numbers[name]: number for name, number in more.items()}})
+    return encode_message({1: key, 2: value, **{numbers[name]: number for name, number in more.items()}})
 
 
 def asked(*requests: tuple[str, int, bytes]) -> list[Request]:
     """User, field and body of each."""
     made = []
     for index, (user, field, body) in enumerate(requests, 1):
-        header = encoded({1: 0xBEEF << 48 | index, 2: user.encode()})
-        request = request_of(fields(encoded({3: index, 4: encoded({field: body, 100: header})})))
+        header = encode_message({1: 0xBEEF << 48 | index, 2: user.encode()})
+        request = decode_request(fields(encode_message({3: index, 4: encode_message({field: body, 100: header})})))
         assert request is not None
         made.append(request)
     return made
@@ -54,8 +54,10 @@ def test_the_branch_that_ran_is_the_one_whose_changes_are_there() -> None:
     database = StoredKeys()
     database.put(b"/a", b"1")
     database.put(b"/a", b"2")
-    branches = encoded({SUCCESS: encoded({2: put(b"/a", b"1")}), FAILURE: encoded({2: put(b"/a", b"2")})})
-    nested = encoded({SUCCESS: encoded({4: branches})})
+    branches = encode_message(
+        {SUCCESS: encode_message({2: put(b"/a", b"1")}), FAILURE: encode_message({2: put(b"/a", b"2")})}
+    )
+    nested = encode_message({SUCCESS: encode_message({4: branches})})
     assert users(database, asked(("ann", TXN, nested), ("bob", TXN, branches))) == [["ann"], ["bob"]]
 
 
@@ -71,8 +73,8 @@ def test_a_deletion_without_keys_has_made_nothing() -> None:
     database = StoredKeys()
     database.put(b"/a", b"1")
     database.delete(b"/a")
-    one = encoded({1: b"/b"})
-    requests = asked(("ann", DELETE, one), ("bob", PUT, put(b"/a", b"1")), ("eve", DELETE, encoded({1: b"/a"})))
+    one = encode_message({1: b"/b"})
+    requests = asked(("ann", DELETE, one), ("bob", PUT, put(b"/a", b"1")), ("eve", DELETE, encode_message({1: b"/a"})))
     assert users(database, requests) == [["bob"], ["eve"]]
 
 
@@ -80,7 +82,7 @@ def test_the_end_of_a_lease_is_not_roots_doing() -> None:
     database = StoredKeys()
     database.put(b"/lock", b"", lease=7)
     database.delete(b"/lock")
-    requests = asked(("ann", PUT, put(b"/lock", b"", lease=7)), ("root", REVOKE, encoded({1: 7})))
+    requests = asked(("ann", PUT, put(b"/lock", b"", lease=7)), ("root", REVOKE, encode_message({1: 7})))
     assert users(database, requests) == [["ann"], [""]]
     assert requests[1].ends_lease
 
@@ -99,7 +101,7 @@ def test_a_value_or_lease_that_is_kept() -> None:
 
 
 def test_names_in_other_changes_are_escaped() -> None:
-    (request,) = asked(("root", 1100, encoded({1: b"eve\x1b[2J\n"})))
+    (request,) = asked(("root", 1100, encode_message({1: b"eve\x1b[2J\n"})))
     assert describe_request(request, {}) == ("users", "user eve\\x1b[2J\\n added")
     assert request.member == "beef"
 
@@ -120,10 +122,10 @@ def _simulated(seed: int) -> tuple[list[str], list[list[str]]]:
             requests.append((user, PUT, put(key, value)))
             has_written = True
         elif kind == 1:
-            requests.append((user, DELETE, encoded({1: key})))
+            requests.append((user, DELETE, encode_message({1: key})))
             has_written, value = key in there, b""
         else:  # it only writes if the key has some other value
-            requests.append((user, TXN, encoded({SUCCESS: encoded({2: put(key, value)})})))
+            requests.append((user, TXN, encode_message({SUCCESS: encode_message({2: put(key, value)})})))
             has_written = chance.random() < 0.5
         if has_written:
             truth.append(user)

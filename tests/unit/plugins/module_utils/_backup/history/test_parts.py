@@ -11,22 +11,26 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import extent, parts_of, seen_at
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import (
+    choose_parts,
+    find_entry_time,
+    measure_coverage,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Content,
     Piece,
+    archive_directory,
     chain_name,
     chains,
-    directory_of,
     write_piece,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import Kept
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import ClusterBackups
 
 
 @pytest.fixture
-def kept(tmp_path: Path) -> Kept:
+def kept(tmp_path: Path) -> ClusterBackups:
     """The log of a cluster from its beginning, at 10 s, until 40 s. A new leader has replaced the entry 9."""
-    chain = Path(directory_of(str(tmp_path), "etcd"), chain_name(10, "1f", "c1"))
+    chain = Path(archive_directory(str(tmp_path), "etcd"), chain_name(10, "1f", "c1"))
     chain.mkdir(parents=True)
     pieces: list[tuple[float, int, dict[str, t.Any]]] = [
         (20.0, 9, {"first": 1, "moments": ((10.0, 3), (15.0, 6), (19.0, 9))}),
@@ -36,7 +40,7 @@ def kept(tmp_path: Path) -> Kept:
     for number, (until, last, values) in enumerate(pieces):
         content = Content(0, ("a.wal", 0, 0, 0), until=until, term=2, metadata="", **values)
         write_piece(str(chain), Piece("", number, until, last, None if number else 0), content, b"")
-    return Kept(chains(str(tmp_path), "etcd"), ())
+    return ClusterBackups(chains(str(tmp_path), "etcd"), ())
 
 
 @pytest.mark.parametrize(
@@ -51,16 +55,20 @@ def kept(tmp_path: Path) -> Kept:
         ("", None),  # one of several requests has made the change
     ],
 )
-def test_when_a_log_had_an_entry(kept: Kept, entry: str, moment: float | None) -> None:
-    assert seen_at(kept.chains, entry) == moment
+def test_when_a_log_had_an_entry(kept: ClusterBackups, entry: str, moment: float | None) -> None:
+    assert find_entry_time(kept.chains, entry) == moment
 
 
-def test_the_end_of_the_log_is_a_gap(kept: Kept) -> None:
-    assert parts_of(kept.chains, (), 15.0, 60.0)[1] == [(40.0, 60.0)]
-    assert parts_of(kept.chains, (), 15.0, 40.5)[1] == []
-    assert parts_of((), (), 15.0, 60.0) == ([], [(15.0, 60.0)])
+def test_the_end_of_the_log_is_a_gap(kept: ClusterBackups) -> None:
+    assert choose_parts(kept.chains, (), 15.0, 60.0)[1] == [(40.0, 60.0)]
+    assert choose_parts(kept.chains, (), 15.0, 40.5)[1] == []
+    assert choose_parts((), (), 15.0, 60.0) == ([], [(15.0, 60.0)])
 
 
-def test_logs_of_different_hosts_can_be_compared(kept: Kept) -> None:
-    assert extent(kept, 20.0, 60.0) == {"seconds": 20, "before": [1, 0, 12], "reached": [1, 0, 12]}
-    assert extent(Kept((), ()), 20.0, 60.0) == {"seconds": 0, "before": [0, 0, 0], "reached": [0, 0, 0]}
+def test_logs_of_different_hosts_can_be_compared(kept: ClusterBackups) -> None:
+    assert measure_coverage(kept, 20.0, 60.0) == {"seconds": 20, "before": [1, 0, 12], "reached": [1, 0, 12]}
+    assert measure_coverage(ClusterBackups((), ()), 20.0, 60.0) == {
+        "seconds": 0,
+        "before": [0, 0, 0],
+        "reached": [0, 0, 0],
+    }

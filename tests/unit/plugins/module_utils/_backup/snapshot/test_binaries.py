@@ -12,10 +12,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import (
-    Programs,
+    Binaries,
     failure_reason,
-    program_path,
-    programs_of,
+    find_executable,
+    instance_binaries,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
@@ -29,14 +29,14 @@ def test_the_connection_of_an_instance(tmp_path: Path, monkeypatch: pytest.Monke
     text += 'export ETCDCTL_CACERT="/a \\$b\\`\\\\\\"c.crt"\n'
     (tmp_path / "etcdctl.env").write_text(text + 'export NO_PROXY=n1",${NO_PROXY:-${no_proxy-}}"\n')
     monkeypatch.setenv("ETCDCTL_USER", "root")
-    found = programs_of(str(tmp_path))
+    found = instance_binaries(str(tmp_path))
     assert found.endpoint == "https://n1:2379"
     assert found.connection["ETCDCTL_KEY"] == "/a b"
     assert found.connection["ETCDCTL_CACERT"] == '/a $b`\\"c.crt'
     assert found.connection["NO_PROXY"] == "n1"
     assert found.connection["ETCDCTL_USER"] == "root"
     with pytest.raises(SnapshotError, match="no installed instance"):
-        programs_of(str(tmp_path / "nowhere"))
+        instance_binaries(str(tmp_path / "nowhere"))
 
 
 @pytest.fixture
@@ -57,7 +57,7 @@ def test_a_container_engine_that_hangs_ends_no_later_backups(instance: Path, mon
     monkeypatch.setattr(binaries, "_ENGINE_STALL_SECONDS", 0.5)
     began = time.monotonic()
     with pytest.raises(SnapshotError, match=r"podman image made no progress for .* Check podman on this host"):
-        programs_of(str(instance))
+        instance_binaries(str(instance))
     assert time.monotonic() < began + 25
 
 
@@ -67,9 +67,9 @@ def test_the_programs_of_former_images_are_removed(instance: Path) -> None:
     for name, age in (("sha256-old", 90_000), ("sha256-former", 3600)):
         (copies / name).mkdir(parents=True)
         os.utime(copies / name, (time.time() - age,) * 2)
-    assert programs_of(str(instance)).directory == str(copies / "sha256-new")
+    assert instance_binaries(str(instance)).directory == str(copies / "sha256-new")
     os.utime(copies / "sha256-new", (0, 0))
-    programs_of(str(instance))
+    instance_binaries(str(instance))
     assert sorted(os.listdir(copies)) == ["sha256-former", "sha256-new"]
 
 
@@ -78,7 +78,7 @@ def test_members_are_not_asked_through_a_proxy(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setenv("NO_PROXY", "localhost")
     (tmp_path / "etcdctl").write_text('#!/bin/sh\necho "\\"$NO_PROXY\\""\n')
     (tmp_path / "etcdctl").chmod(0o755)
-    assert Programs(str(tmp_path)).ask("endpoint", "status") == "*"
+    assert Binaries(str(tmp_path)).ask("endpoint", "status") == "*"
 
 
 def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
@@ -87,7 +87,7 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
         '#!/bin/sh\ncase "$*$ETCDCTL_COMMAND_TIMEOUT" in *[0-9]s*) echo deadline exceeded >&2; exit 1;; esac\n'
     )
     (tmp_path / "etcdctl").chmod(0o755)
-    of_host = Programs(str(tmp_path))
+    of_host = Binaries(str(tmp_path))
     of_host.save("snapshot.db")
     with pytest.raises(SnapshotError, match="deadline"):
         of_host.ask("endpoint", "status")
@@ -122,7 +122,7 @@ def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest
     (tmp_path / "restic").chmod(0o755)
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.setattr(binaries, "_USUAL_PATH", f"{tmp_path}:/usr/bin:/bin")
-    assert program_path("restic") == str(tmp_path / "restic")
+    assert find_executable("restic") == str(tmp_path / "restic")
     assert Restic("etcd", {}).identify() == "a"
 
 
@@ -133,10 +133,10 @@ def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> No
     etcdctl.chmod(0o755)
     os.chown(etcdctl, 65534, 0)
     with pytest.raises(SnapshotError, match="etcdctl belongs to the user"):
-        Programs(str(tmp_path)).ask("member", "list")
+        Binaries(str(tmp_path)).ask("member", "list")
     assert not (tmp_path / "ran").exists()
     os.chown(etcdctl, 0, 0)
-    assert Programs(str(tmp_path)).ask("member", "list") == 1
+    assert Binaries(str(tmp_path)).ask("member", "list") == 1
 
 
 def test_copied_binaries_survive_a_power_cut(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,7 +17,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import held
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import file_lock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can create files of another user")
@@ -27,7 +27,7 @@ NOBODY = pwd.getpwnam("nobody").pw_uid
 def test_a_lock_on_the_directory_stops_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Any user who can read a directory can lock it."""
     monkeypatch.setattr(directory, "LOCK_TIMEOUT_SECONDS", 0.0)
-    with held(str(tmp_path)), directory.locked(str(tmp_path)):
+    with file_lock(str(tmp_path)), directory.locked(str(tmp_path)):
         assert (tmp_path / directory.LOCK).stat().st_mode & 0o777 == 0o600
 
 

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metri
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import main
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
-    make_authority,
+    generate_ca,
     not_after,
     to_pem,
 )
@@ -80,7 +80,7 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     """On every member, also on those that do not take this snapshot. From 2050 on, certificates have another format."""
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     authorities = [
-        make_authority("etcd", dt.datetime(year, 1, 2, 3, 4, 5, tzinfo=dt.timezone.utc)) for year in (2026, 2040)
+        generate_ca("etcd", dt.datetime(year, 1, 2, 3, 4, 5, tzinfo=dt.timezone.utc)) for year in (2026, 2040)
     ]
     ends = [not_after(authority.certificate).timestamp() for authority in authorities]
     config = {"cluster": "a", "metrics": str(tmp_path), "offset": 0, "every": 3600}

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import ProcessorTimes, processor_times
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes, cpu_times
 
 
 def test_the_times_of_all_threads(tmp_path: Path) -> None:
@@ -14,10 +14,10 @@ def test_the_times_of_all_threads(tmp_path: Path) -> None:
         (tmp_path / "proc/7/task" / thread).mkdir(parents=True)
         (tmp_path / "proc/7/task" / thread / "schedstat").write_text(text)
     (tmp_path / "proc/7/task/9").mkdir()  # it has just ended
-    assert processor_times(7, str(tmp_path)) == ProcessorTimes(2.0, 1.25)
-    assert processor_times(8, str(tmp_path)) == ProcessorTimes(0.0, 0.0)
+    assert cpu_times(7, str(tmp_path)) == CpuTimes(2.0, 1.25)
+    assert cpu_times(8, str(tmp_path)) == CpuTimes(0.0, 0.0)
 
 
 def test_the_time_between_two_readings() -> None:
-    assert ProcessorTimes(2.0, 1.25).since(ProcessorTimes(0.5, 1.0)) == ProcessorTimes(1.5, 0.25)
-    assert ProcessorTimes(2.0, 1.25).since(ProcessorTimes(2.5, 1.5)) == ProcessorTimes(0.0, 0.0)
+    assert CpuTimes(2.0, 1.25).since(CpuTimes(0.5, 1.0)) == CpuTimes(1.5, 0.25)
+    assert CpuTimes(2.0, 1.25).since(CpuTimes(2.5, 1.5)) == CpuTimes(0.0, 0.0)

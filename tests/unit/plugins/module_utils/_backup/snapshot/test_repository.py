@@ -14,14 +14,18 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
     check_new_variables,
     storing,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import Stored, note_of, stored
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
+    StoreOutcome,
+    note_path,
+    read_store_outcome,
+)
 
 FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
 
@@ -73,11 +77,11 @@ class Member:
 
     def __init__(self, etcd: Etcd, directory: Path) -> None:
         self.etcd, self.directory = etcd, directory
-        self.note = note_of(str(directory), "etcd", "/etc/etcd")
+        self.note = note_path(str(directory), "etcd", "/etc/etcd")
         directory.mkdir()
 
     def store(self, place: Place, *, new: bool = False) -> bool:
-        programs, repository = t.cast("Programs", self.etcd), t.cast("Restic", place)
+        programs, repository = t.cast("Binaries", self.etcd), t.cast("Restic", place)
         metrics = {"cluster": "etcd", "metrics": str(self.directory)}
         try:
             with storing(repository, programs, self.note, metrics=metrics, new=new):
@@ -86,8 +90,8 @@ class Member:
             return False
 
     @property
-    def noted(self) -> Stored:
-        return stored(self.note)
+    def noted(self) -> StoreOutcome:
+        return read_store_outcome(self.note)
 
     @property
     def metrics(self) -> str:
@@ -164,7 +168,7 @@ def test_no_host_creates_a_repository_while_the_cluster_has_one_elsewhere(
     right = Place("sftp:store:/backup/etcd-prod")
     assert first.store(right)
     other = Member(first.etcd, first.directory.parent / "replaced")
-    other.note = note_of(str(first.directory.parent / directory), cluster, instance)
+    other.note = note_path(str(first.directory.parent / directory), cluster, instance)
     mistyped = Place("sftp:store:/backup/etcd-prd")
     assert not other.store(mistyped)
     assert not mistyped.id
@@ -193,13 +197,13 @@ def test_a_run_says_what_backups_will_fail_with(
         place.write_text(f"#!/bin/sh\necho $1 >>{tmp_path}/calls\n{answer}\n")
         place.chmod(0o755)
         environment = {"RESTIC_REPOSITORY": "/srv/etcd"}
-        return check_new_variables(config, environment, t.cast("Programs", member.etcd), check_mode=check_mode)
+        return check_new_variables(config, environment, t.cast("Binaries", member.etcd), check_mode=check_mode)
 
     missing = "echo 'Fatal: no config file' >&2; exit 10"
     assert problem(missing) == "", "the first backup creates it"
     assert problem("echo 'Fatal: config or key 5f is damaged' >&2; exit 1") == "", "other members are creating it"
     assert "wrong password" in problem("echo 'Fatal: wrong password or no key found' >&2; exit 12")
-    noted = stored(note_of(config["directory"], "etcd", "etcd"))
+    noted = read_store_outcome(note_path(config["directory"], "etcd", "etcd"))
     assert (noted.time, "wrong password" in noted.problem) == (0, True), "the status has it, too"
     assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
     opened = 'echo \'{"id": "a"}\''
@@ -208,10 +212,10 @@ def test_a_run_says_what_backups_will_fail_with(
     assert problem(read_only, check_mode=True) == "", "check mode writes no lock"
     assert problem(read_only.replace("Access Denied", "repository is already locked")) == ""
     assert problem(opened) == ""
-    assert stored(note_of(config["directory"], "etcd", "etcd")) == Stored()
+    assert read_store_outcome(note_path(config["directory"], "etcd", "etcd")) == StoreOutcome()
     assert member.store(Place("/former", FIRST_ID))
     assert "the cluster has one at another place" in problem(missing, check_mode=True)
-    assert not stored(note_of(config["directory"], "etcd", "etcd")).problem
+    assert not read_store_outcome(note_path(config["directory"], "etcd", "etcd")).problem
     assert set((tmp_path / "calls").read_text().split()) == {"cat"}, "nothing was created"
 
 
@@ -226,7 +230,7 @@ def test_a_new_repository_on_purpose(members: list[Member]) -> None:
 
 def test_when_the_last_copy_was_made(members: list[Member]) -> None:
     (member, _other), share = members, Place("/mnt/nas", FIRST_ID)
-    assert member.noted == Stored()
+    assert member.noted == StoreOutcome()
     assert member.store(share)
     moment = member.noted.time
     assert time.time() - 60 < moment <= time.time()
@@ -238,5 +242,5 @@ def test_when_the_last_copy_was_made(members: list[Member]) -> None:
     assert 'etcd_repository_failed{cluster="etcd"} 1\n' in member.metrics
     config = dict.fromkeys(("directory", "metrics"), str(member.directory))
     config.update(cluster="etcd", config_dir="/etc/etcd")
-    assert not check_new_variables(config, {}, t.cast("Programs", member.etcd), check_mode=False)
-    assert (member.noted, member.metrics) == (Stored(moment), "")
+    assert not check_new_variables(config, {}, t.cast("Binaries", member.etcd), check_mode=False)
+    assert (member.noted, member.metrics) == (StoreOutcome(moment), "")

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import stamp_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -95,7 +95,7 @@ def test_a_repository_that_only_grows_is_a_good_one(tmp_path: Path) -> None:
     for newest in range(2):
         taken = [5 * DAY, (day - 1) * DAY, *moments[: newest + 1]]
         listed = [
-            {"id": str(moment), "tags": ["cluster=c1"], "paths": [f"/b/etcd-{stamp_of(moment)}-n1.db"]}
+            {"id": str(moment), "tags": ["cluster=c1"], "paths": [f"/b/etcd-{format_timestamp(moment)}-n1.db"]}
             for moment in taken
         ]
         (tmp_path / "listed").write_text(json.dumps(listed))

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import server
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import create_private_directory
 
@@ -24,8 +24,8 @@ PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot
 def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
     """Both the temporary server and etcdctl."""
     code = (
-        f"import sys; from {PACKAGE}.binaries import Programs; from {PACKAGE}.server import serving; "
-        "programs = Programs(sys.argv[1]); programs.owner = None; "
+        f"import sys; from {PACKAGE}.binaries import Binaries; from {PACKAGE}.server import serving; "
+        "programs = Binaries(sys.argv[1]); programs.owner = None; "
         "serving(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
     )
     for name in ("etcd", "etcdctl"):
@@ -61,7 +61,7 @@ def test_a_server_of_the_current_user_reaches_a_create_private_directory(tmp_pat
     program = tmp_path / "etcd"
     program.write_text('#!/bin/sh\ntest -d "$ETCD_DATA_DIR" && dirname "$ETCD_DATA_DIR"\nexit 1\n')
     program.chmod(0o755)
-    programs = Programs(str(tmp_path))
+    programs = Binaries(str(tmp_path))
     programs.owner = None
     failure = pytest.raises(SnapshotError, match=r": /proc/self/fd\.$")
     with create_private_directory(str(tmp_path / "data")) as data, failure, server.serving(programs, data):
@@ -74,7 +74,7 @@ def test_the_kernel_ends_it_before_a_member(tmp_path: Path) -> None:
     program.chmod(0o755)
     data = tmp_path / "data"
     data.mkdir()
-    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.serving(Programs(str(tmp_path)), str(data)):
+    with pytest.raises(SnapshotError, match=r": 1000\.$"), server.serving(Binaries(str(tmp_path)), str(data)):
         pass
 
 
@@ -107,9 +107,9 @@ def test_all_keys_are_hashed_once_however_long_that_takes(
     log, etcd = tmp_path / "log", tmp_path / "etcd"
     etcd.write_text(ETCD.format(python=sys.executable, log=log, work=work))
     etcd.chmod(0o755)
-    monkeypatch.setattr(server, "PATIENCE", 3.0)  # a busy machine may give a process no time for a second
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 3.0)  # a busy machine may give a process no time for a second
     monkeypatch.setattr(server, "_POLL_SECONDS", 0.1)
-    programs = Programs(str(tmp_path))
+    programs = Binaries(str(tmp_path))
     programs.owner = None  # the fake server writes to the test's directory
     with contextlib.ExitStack() as stack:
         started = stack.enter_context(server.serving(programs, str(tmp_path)))

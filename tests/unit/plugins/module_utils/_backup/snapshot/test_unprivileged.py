@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import unprivileged
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import serving
 
@@ -25,7 +25,7 @@ USER = 4711
 ETCDUTL = 'mkdir "$5" && cat "$3" >"$5/db" && id -u >"$5/user" && env >"$5/environment"'
 
 
-def make_programs(directory: Path, name: str, script: str) -> Programs:
+def make_programs(directory: Path, name: str, script: str) -> Binaries:
     """Create one fake binary, and a data directory that belongs to the service user."""
     (directory / name).write_text(f"#!/bin/sh\n{script}\n")
     (directory / name).chmod(0o700)
@@ -33,7 +33,7 @@ def make_programs(directory: Path, name: str, script: str) -> Programs:
     os.chown(directory / "member", USER, USER)
     (directory / "snapshot").write_text("keys")
     (directory / "snapshot").chmod(0o600)
-    return Programs(str(directory), {"ETCDCTL_PASSWORD": "hidden"}, str(directory / "member"))
+    return Binaries(str(directory), {"ETCDCTL_PASSWORD": "hidden"}, str(directory / "member"))
 
 
 def refuse(*_arguments: object) -> None:

@@ -14,7 +14,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Programs
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, snapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.server import Hash
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster, _compare, take
@@ -70,12 +70,12 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
     """A member that hashes its keys does nothing else."""
     clock = [1000.0]
 
-    def save(_self: Programs, path: str) -> None:
+    def save(_self: Binaries, path: str) -> None:
         Path(path).write_bytes(b"data" + hashlib.sha256(b"data").digest())
         clock[0] += 200 * seconds
 
-    monkeypatch.setattr(Programs, "save", save)
-    monkeypatch.setattr(verification, "hash_of", lambda *_args: Hash(7, 1, 0, seconds=seconds))
+    monkeypatch.setattr(Binaries, "save", save)
+    monkeypatch.setattr(verification, "hash_snapshot", lambda *_args: Hash(7, 1, 0, seconds=seconds))
     monkeypatch.setattr("time.time", lambda: clock[0])
     programs = FakePrograms(1, {})
     programs.compacted = compacted
@@ -97,21 +97,21 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
 def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, health: dict[int, str], free: int, problem: str
 ) -> None:
-    def save(_self: Programs, path: str, endpoint: str = "") -> None:
+    def save(_self: Binaries, path: str, endpoint: str = "") -> None:
         if endpoint and free < 0:
             raise SnapshotError("it has stopped")
         Path(path).write_bytes(b"data" + hashlib.sha256(b"data").digest())
         if not free:
             monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=0))
 
-    def hash_of(_programs: Programs, path: str, *_more: object) -> Hash:
+    def hash_of(_programs: Binaries, path: str, *_more: object) -> Hash:
         if not os.path.exists(path):
             raise SnapshotError(f"{path} cannot be restored")
         return Hash(7, 1, 0, seconds=9.0)
 
-    monkeypatch.setattr(verification, "LARGE", 0)
-    monkeypatch.setattr(Programs, "save", save)
-    monkeypatch.setattr(verification, "hash_of", hash_of)
+    monkeypatch.setattr(verification, "LARGE_DATABASE_BYTES", 0)
+    monkeypatch.setattr(Binaries, "save", save)
+    monkeypatch.setattr(verification, "hash_snapshot", hash_of)
     programs = FakePrograms(1, health)
     found = take(programs, str(tmp_path), "etcd")
     assert (found.problem, found.proven, programs.hashed) == (problem, not problem, 0)

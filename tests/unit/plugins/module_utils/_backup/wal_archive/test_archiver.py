@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     Config,
     archive,
     archive_always,
-    keep,
+    maintain_archive,
     next_period,
     remove,
     report,
@@ -41,12 +41,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
     chains,
-    reached_at,
+    last_index_at,
     read_content,
     read_piece,
     replaced_pieces,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encoded
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import crc32c, encode_message
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal_tail import (
     entry,
@@ -150,7 +150,7 @@ def test_no_moment_lacks_what_was_written_before_it(member: Member) -> None:
     member.skip(2)
     member.archive(own)
     (chain,) = member.chains()
-    assert [reached_at(chain.pieces, looked + later) for later in (0.0, 0.1, 5.0)] == [3, 5, 5]
+    assert [last_index_at(chain.pieces, looked + later) for later in (0.0, 0.1, 5.0)] == [3, 5, 5]
 
 
 def test_the_log_is_read_while_a_piece_is_written(member: Member) -> None:
@@ -205,7 +205,7 @@ def test_the_log_of_a_cluster_whose_name_looks_the_same_is_kept(member: Member, 
     (member.backups / "a_b.db").write_bytes(b"x")
     (member.backups / "a_b.db.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     other = config(member, tmp_path)
-    keep(other._replace(values={**other.values, "cluster": "a_b"}), "another member")
+    maintain_archive(other._replace(values={**other.values, "cluster": "a_b"}), "another member")
     assert len(chains(str(member.backups), "a-b")) == 1
 
 
@@ -217,7 +217,7 @@ def test_the_log_of_a_renamed_cluster_is_removed_with_its_snapshots(
     member.skip(100_000)
     monkeypatch.setattr("time.time", member.clock)
     member.archive()
-    keep(config(member, tmp_path), "another member")
+    maintain_archive(config(member, tmp_path), "another member")
     assert not chains(str(member.backups), "former")
     assert member.chains()
 
@@ -241,10 +241,10 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
         name: mock.MagicMock() for name in ("Cluster", "Restic", "storing", "scheduled_binaries", "back_up")
     }
     for name, replacement in replaced_names.items():
-        monkeypatch.setattr(f"{keep.__module__}.{name}", replacement)
+        monkeypatch.setattr(f"{maintain_archive.__module__}.{name}", replacement)
     replaced_names["back_up"].return_value = "taken"
     replaced_names["Cluster"].return_value.voters = 1
-    keep(configured, chain.member_id)
+    maintain_archive(configured, chain.member_id)
     assert replaced_names["back_up"].call_count == taken
     assert replaced_names["Restic"].return_value.store_log.call_count == bool(repository)
 
@@ -347,7 +347,7 @@ def test_old_pieces_are_removed_while_there_is_no_space(
 
 def test_a_stop_leaves_no_traceback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """systemd sends SIGINT to all processes of the unit."""
-    monkeypatch.setattr(archiver, "keep", mock.Mock(side_effect=KeyboardInterrupt))
+    monkeypatch.setattr(archiver, "maintain_archive", mock.Mock(side_effect=KeyboardInterrupt))
     (tmp_path / "backup.json").write_text("{}")
     with pytest.raises(BaseException, match="Stopped during the subcommand keep") as caught:
         archiver.main(["keep", str(tmp_path / "backup.json"), "1f"])
@@ -423,7 +423,7 @@ def test_a_restored_member_is_noticed_although_its_log_has_the_same_name(member:
 
 
 def restore(member: Member) -> None:
-    (member.raft / f"{1:016x}-{3:016x}.snap").write_bytes(encoded({1: crc32c(b"data", 0), 2: b"data"}))
+    (member.raft / f"{1:016x}-{3:016x}.snap").write_bytes(encode_message({1: crc32c(b"data", 0), 2: b"data"}))
     member.last = 0
     member.grow(1)
 

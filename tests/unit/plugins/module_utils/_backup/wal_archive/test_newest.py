@@ -27,13 +27,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Chain,
     Content,
     Piece,
+    archive_directory,
     chain_name,
     chains,
-    directory_of,
-    stamp_of,
+    format_timestamp,
     write_piece,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import store_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
@@ -58,7 +58,7 @@ def own_backups(**known: t.Any) -> OwnBackups:
 def store(directory: Path, taken: float, revision: int, keep: float = 0, **values: t.Any) -> str | None:
     """Store a snapshot with the name that the collection gives it."""
     snapshot = write(directory, taken, revision=revision, **{"members": MEMBERS, **values})
-    path = str(directory / f"etcd-{stamp_of(taken)}-n1.db")
+    path = str(directory / f"etcd-{format_timestamp(taken)}-n1.db")
     for suffix in ("", ".json"):
         os.rename(snapshot.path + suffix, path + suffix)
     return Restic("etcd", ENVIRONMENT).store(dataclasses.replace(snapshot, path=path), keep)
@@ -99,7 +99,7 @@ def test_a_restored_cluster_is_newer_than_its_past(tmp_path: Path) -> None:
     store(tmp_path, FUTURE, 900)
     store(tmp_path, NOW, 5, cluster_id="c2", former_ids=["c1"])
     assert fetched(tmp_path, ids=("c2", "c1")).revision == 5
-    assert [snapshot.revision for snapshot in kept_of(str(tmp_path), "etcd", ["c1"]).snapshots] == [5, 900]
+    assert [snapshot.revision for snapshot in find_cluster_backups(str(tmp_path), "etcd", ["c1"]).snapshots] == [5, 900]
 
 
 def test_a_snapshot_without_a_revision_is_ordered_by_its_time(tmp_path: Path, restic: PlainRestic) -> None:
@@ -150,7 +150,7 @@ class Host:
 
     def __init__(self, backups: Path, member: str = "1f", begun: float = 0.0) -> None:
         self.backups, self._member = backups, member
-        self._chain = Path(directory_of(str(backups), "etcd"), chain_name(begun, member, "c1"))
+        self._chain = Path(archive_directory(str(backups), "etcd"), chain_name(begun, member, "c1"))
         self._chain.mkdir(parents=True)
 
     @property
@@ -168,7 +168,7 @@ class Host:
             os.unlink(piece.path)
 
     def store(self, expired_before: float | None = None) -> str:
-        directory = directory_of(str(self.backups), "etcd")
+        directory = archive_directory(str(self.backups), "etcd")
         return store_archive(
             Restic("etcd", ENVIRONMENT), directory, [self.chain], ["c1"], expired_before=expired_before
         )
@@ -268,7 +268,7 @@ def test_on_a_host_the_chain_and_the_snapshot_that_go_furthest_are_the_newest(tm
     Host(tmp_path, begun=NOW).grow(NOW, 20)
     write(tmp_path, FUTURE, revision=9)
     write(tmp_path, NOW, revision=19)
-    kept = kept_of(str(tmp_path), "etcd", ["c1"])
+    kept = find_cluster_backups(str(tmp_path), "etcd", ["c1"])
     assert (kept.chains[-1].pieces[-1].last, kept.snapshots[0].revision) == (20, 19)
 
 
@@ -279,7 +279,7 @@ def test_an_idle_chain_keeps_its_term(tmp_path: Path) -> None:
     for number in range(8):
         idle.grow(100 + number, 10, term=0 if number else 2)
     write(tmp_path, 100)
-    assert kept_of(str(tmp_path), "etcd", ["c1"]).chains[-1] == idle.chain
+    assert find_cluster_backups(str(tmp_path), "etcd", ["c1"]).chains[-1] == idle.chain
 
 
 @pytest.mark.parametrize(

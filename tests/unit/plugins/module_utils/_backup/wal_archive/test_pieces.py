@@ -20,20 +20,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     Chain,
     Content,
     Piece,
+    archive_directory,
     chain_name,
     chains,
-    directory_of,
+    format_timestamp,
     index_at,
-    intact,
-    joined,
+    intact_chains,
+    last_index_at,
+    merge_spans,
     outdated_pieces,
     pieces_to_replay,
-    reached_at,
     read_content,
     read_piece,
     restorable,
     revisions_at,
-    stamp_of,
     write_piece,
 )
 
@@ -87,7 +87,7 @@ def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
 
 
 def test_spans_that_overlap_are_one() -> None:
-    assert joined([(5, 9), (1, 3), (2, 4), (9, 11)]) == ((1, 4), (5, 11))
+    assert merge_spans([(5, 9), (1, 3), (2, 4), (9, 11)]) == ((1, 4), (5, 11))
 
 
 def test_what_no_snapshot_needs_is_removed() -> None:
@@ -115,7 +115,7 @@ def test_the_raft_snapshot_of_an_idle_cluster_is_kept() -> None:
 
 
 def write(backups: Path, numbers: t.Iterable[int], begun: float = 0.0) -> str:
-    directory = f"{directory_of(str(backups), CLUSTER)}/{chain_name(begun, '1f', 'f1')}"
+    directory = f"{archive_directory(str(backups), CLUSTER)}/{chain_name(begun, '1f', 'f1')}"
     Path(directory).mkdir(parents=True, exist_ok=True)
     for number in numbers:
         write_piece(directory, dataclasses.replace(piece(number, 100 + number), until=3595.0 + number), CONTENT, b"x")
@@ -137,7 +137,7 @@ def test_pieces_are_found_by_their_names(tmp_path: Path) -> None:
 
 def log_of(backups: Path, cluster_id: str, *parts: tuple[float, int, int]) -> None:
     """A chain whose pieces have a time, and the first and last index of their entries."""
-    directory = f"{directory_of(str(backups), CLUSTER)}/{chain_name(parts[0][0], '1f', cluster_id)}"
+    directory = f"{archive_directory(str(backups), CLUSTER)}/{chain_name(parts[0][0], '1f', cluster_id)}"
     Path(directory).mkdir(parents=True)
     for number, (until, first, last) in enumerate(parts):
         content = dataclasses.replace(CONTENT, first=first, moments=((until - 5, last),) if first else ())
@@ -148,8 +148,8 @@ def test_many_pieces_are_listed_quickly(tmp_path: Path) -> None:
     """Every member does this once a minute, and has ten thousand after a week."""
     moments = [3600.0 * 500_000 + 30 * number for number in range(240)]
     for number, moment in enumerate(moments):
-        stamp = stamp_of(moment)
-        hour = Path(directory_of(str(tmp_path), CLUSTER), chain_name(0, "a", "b"), stamp[:11])
+        stamp = format_timestamp(moment)
+        hour = Path(archive_directory(str(tmp_path), CLUSTER), chain_name(0, "a", "b"), stamp[:11])
         hour.mkdir(parents=True, exist_ok=True)
         (hour / f"{number:08}-{stamp}-{number:x}.gz").touch()
     with mock.patch.object(time, "strptime", wraps=time.strptime) as parse:
@@ -162,14 +162,20 @@ def test_entries_of_a_leader_without_a_quorum_do_not_count(tmp_path: Path) -> No
     """Others have replaced them when it came back, long after the last one was written."""
     log_of(tmp_path, "c", (60.0, 1, 100), (120.0, 101, 110), (180.0, 111, 150), (240.0, 0, 150), (9000.0, 105, 170))
     (chain,) = chains(str(tmp_path), CLUSTER)
-    assert [reached_at(chain.pieces, moment) for moment in (60.0, 119.0, 179.0, 9000.0)] == [100, 104, 104, 170]
+    assert [last_index_at(chain.pieces, moment) for moment in (60.0, 119.0, 179.0, 9000.0)] == [100, 104, 104, 170]
 
 
 def test_a_clock_that_was_ahead_for_a_while_hides_nothing(tmp_path: Path) -> None:
     """As after the start of a machine with a clock in local time."""
     log_of(tmp_path, "c", (60.0, 1, 10), (3720.0, 11, 20), (180.0, 21, 30), (240.0, 31, 40), (3780.0, 41, 50))
     (chain,) = chains(str(tmp_path), CLUSTER)
-    assert [reached_at(chain.pieces, moment) for moment in (60.0, 175.0, 239.0, 240.0, 3779.0)] == [10, 30, 40, 40, 50]
+    assert [last_index_at(chain.pieces, moment) for moment in (60.0, 175.0, 239.0, 240.0, 3779.0)] == [
+        10,
+        30,
+        40,
+        40,
+        50,
+    ]
     assert [index_at(chain.pieces, moment) for moment in (59.0, 60.0, 200.0, 3720.0)] == [None, 10, 10, 20]
 
 
@@ -197,9 +203,9 @@ def test_a_moment_at_which_nothing_read_the_log_is_refused(tmp_path: Path) -> No
         content = dataclasses.replace(content, until=until, timed_from=timed_from)
         write_piece(directory, Piece("", number, until, 10 * number + 10), content, b"x")
     (found,) = chains(str(tmp_path), CLUSTER)
-    assert [reached_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
+    assert [last_index_at(found.pieces, moment) for moment in (60.7, 3600.0, 3665.0, 3720.0)] == [10, 10, 20, 30]
     with pytest.raises(SnapshotError, match=r"not being archived from 1970-01-01 00:01:00 UTC to .* 01:00:00 UTC"):
-        reached_at(found.pieces, 1800.0)
+        last_index_at(found.pieces, 1800.0)
 
 
 def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -> None:
@@ -209,8 +215,8 @@ def test_a_host_with_a_damaged_piece_has_the_moments_around_it(tmp_path: Path) -
     with_start = [dataclasses.replace(whole, pieces=(dataclasses.replace(whole.pieces[0], raft=5), *whole.pieces[1:]))]
     Path(whole.pieces[2].path).write_bytes(b"damaged")
     taken = [snapshot(70.0), snapshot(250.0)]
-    assert restorable(intact(with_start, taken, 100.0), taken) == ((70.0, 300.0),), "it is not needed"
-    assert restorable(intact(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
+    assert restorable(intact_chains(with_start, taken, 100.0), taken) == ((70.0, 300.0),), "it is not needed"
+    assert restorable(intact_chains(with_start, taken, 200.0), taken) == ((70.0, 120.0),)
 
 
 def test_damage_is_noticed(tmp_path: Path) -> None:

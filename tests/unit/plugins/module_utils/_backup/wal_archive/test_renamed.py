@@ -14,12 +14,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Content,
     Piece,
+    archive_directory,
     chain_name,
-    directory_of,
     restorable,
     write_piece,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import kept_clusters, kept_of
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import (
+    find_cluster_backups,
+    list_cluster_backups,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
@@ -28,7 +31,7 @@ HOUR = 3600.0
 
 def kept(backups: Path, cluster: str, cluster_id: str, *times: float) -> None:
     """A cluster's snapshots, and a chain with a piece for each."""
-    directory = f"{directory_of(str(backups), cluster)}/{chain_name(times[0], '1f', cluster_id)}"
+    directory = f"{archive_directory(str(backups), cluster)}/{chain_name(times[0], '1f', cluster_id)}"
     Path(directory).mkdir(parents=True)
     content = Content(7, ("a.wal", 8, 16, 9))
     for number, moment in enumerate(times):
@@ -46,10 +49,10 @@ def test_a_renamed_cluster_has_its_earlier_moments(tmp_path: Path) -> None:
     kept(tmp_path, "copy", "a", 2 * HOUR, 30 * HOUR)
     kept(tmp_path, "other", "b", HOUR, 2 * HOUR)
     for name, hours in {"new": (1, 10, 10.1, 20), "copy": (2, 30), "other": (1, 2)}.items():
-        ((all_chains, taken),) = kept_clusters(str(tmp_path), name)
+        ((all_chains, taken),) = list_cluster_backups(str(tmp_path), name)
         assert [piece.until / HOUR for chain in all_chains for piece in chain.pieces] == list(hours)
         assert [snapshot.time / HOUR for snapshot in taken] == list(reversed(hours))
-    spans = restorable(*kept_clusters(str(tmp_path), "new")[0])
+    spans = restorable(*list_cluster_backups(str(tmp_path), "new")[0])
     assert spans == ((HOUR, 10 * HOUR), (10.1 * HOUR, 20 * HOUR))
 
 
@@ -60,10 +63,10 @@ def test_clusters_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
     members = {"n1": ["http://10.0.0.1:2380"], "n2": ["http://10.0.0.2:2380"]}
     write(tmp_path, 5 * HOUR, cluster_id="b", former_ids=["a"], members=members)
     write(tmp_path, 2.5 * HOUR, cluster_id="", former_ids=["a"])
-    events, main = kept_clusters(str(tmp_path), "etcd")
+    events, main = list_cluster_backups(str(tmp_path), "etcd")
     assert [snapshot.time / HOUR for snapshot in events.snapshots] == [9, 1]
     assert [snapshot.time / HOUR for snapshot in main.snapshots] == [5, 3, 2.5, 2]
     assert main.identity == Identity(("b", "a"), ("10.0.0.1:2380", "10.0.0.2:2380"), ("n1", "n2"))
-    assert kept_of(str(tmp_path), "etcd", ["b"]) == main
+    assert find_cluster_backups(str(tmp_path), "etcd", ["b"]) == main
     with pytest.raises(SnapshotError, match="several clusters that are called etcd: e, b"):
-        kept_of(str(tmp_path), "etcd", ())
+        find_cluster_backups(str(tmp_path), "etcd", ())

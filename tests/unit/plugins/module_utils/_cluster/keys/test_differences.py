@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore 
     Difference,
     batches,
     differences,
-    distinct,
+    distinct_prefixes,
     restoring_write,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
@@ -19,10 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisi
 
 
 def test_prefixes() -> None:
-    assert distinct(["/b/", "/app/", "/app/x", "/app", "/b/"]) == [b"/app", b"/b/"]
-    assert distinct(["ä", "z"]) == [b"z", "ä".encode()]
+    assert distinct_prefixes(["/b/", "/app/", "/app/x", "/app", "/b/"]) == [b"/app", b"/b/"]
+    assert distinct_prefixes(["ä", "z"]) == [b"z", "ä".encode()]
     with pytest.raises(InvalidInput, match="every key"):
-        distinct(["/app/", ""])
+        distinct_prefixes(["/app/", ""])
 
 
 VALUES = {1: b"old", 2: b"same", 3: b"new", 4: b"lock"}

@@ -13,8 +13,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import r
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Restored,
     Restorer,
-    distinct,
-    text_of,
+    distinct_prefixes,
+    format_restored,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace, Rejected
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
@@ -66,7 +66,7 @@ def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys)
     assert content(cluster) == before
     assert (planned.created.count, planned.updated.names) == (8, ["/app/1"])
     assert (planned.surplus.names, planned.unleased.names) == (["/app/later"], ["/app/lock"])
-    assert text_of(planned, check_mode=True).splitlines() == [
+    assert format_restored(planned, check_mode=True).splitlines() == [
         "nothing was changed yet. These keys would be",
         "  8 created: /app/0, /app/3, /app/4, /app/5, /app/6, …",
         "  1 reset to the value in the snapshot: /app/1",
@@ -82,7 +82,7 @@ def test_created_changed_and_deleted(cluster: FakeCluster, snapshot: StoredKeys)
     assert content(cluster) == {**expected, b"/app/lock": b"me"}
     again = restore(cluster, snapshot, delete=True)
     assert not again.changed
-    assert text_of(again, check_mode=False) == "no key has to be changed"
+    assert format_restored(again, check_mode=False) == "no key has to be changed"
 
 
 def test_what_others_change_meanwhile_is_left(
@@ -161,6 +161,6 @@ def test_an_empty_prefix() -> None:
     tried(
         "module_utils/_cluster/keys/restore.py",
         "Give the prefix that the keys start with.",
-        lambda: distinct(["/app/", ""]),
-        lambda: distinct(["/app/", "/web/"]),
+        lambda: distinct_prefixes(["/app/", ""]),
+        lambda: distinct_prefixes(["/app/", "/web/"]),
     )

@@ -16,11 +16,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage im
     KeyUsage,
     Summary,
     Usage,
-    of_cluster,
-    of_revisions,
-    text_of,
+    format_usage,
+    usage_from_api,
+    usage_from_revisions,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import by_key, revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.plugins.modules import usage_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -79,7 +79,7 @@ def test_history_of_a_database() -> None:
     database.put(b"/events/b", b"v" * 20_000)
     database.delete(b"/events/b")
     database.raise_revision()
-    summary = Summary(of_revisions(by_key(revisions(database))))
+    summary = Summary(usage_from_revisions(sort_by_key(revisions(database))))
     total = summary.total
     assert (total.count, total.leased, total.revisions) == (2, 1, 103)
     assert 50_300 < total.size < 50_600
@@ -100,7 +100,10 @@ def test_keys_of_a_cluster() -> None:
         key, value = b"/app/%02d" % number, bytes(number)
         database.put(key, value)
         entries.append(KeyValue(key, value, 100, 100, 1))
-    seen, stored = Summary(of_cluster(entries)).total, Summary(of_revisions(by_key(revisions(database)))).total
+    seen, stored = (
+        Summary(usage_from_api(entries)).total,
+        Summary(usage_from_revisions(sort_by_key(revisions(database)))).total,
+    )
     assert abs(seen.size - stored.size) < 0.1 * stored.size
 
 
@@ -113,7 +116,7 @@ def test_names_do_not_spoil_the_table() -> None:
         "leases": 0,
         "database": {"size": 20_000, "free": 4096},
     }
-    text = text_of(result)
+    text = format_usage(result)
     assert max(map(len, text.splitlines())) < 120
     assert "MOST OFTEN WRITTEN" not in text
     assert "would free 4.0 KiB, and after a compaction up to 19.4 KiB" in text
@@ -130,7 +133,7 @@ def test_a_cluster_that_is_down(monkeypatch: pytest.MonkeyPatch) -> None:
         read()
 
     cluster.leader = None
-    monkeypatch.setattr(usage_info, "database_in", lambda _path: contextlib.nullcontext(StoredKeys()))
+    monkeypatch.setattr(usage_info, "open_database", lambda _path: contextlib.nullcontext(StoredKeys()))
     tried(
         "modules/usage_info.py",
         "Check the cluster, or read a snapshot.",

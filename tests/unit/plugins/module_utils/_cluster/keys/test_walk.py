@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, KeyPage, KeyValue
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import restore as _restore
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import at_one_revision, walk
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import reader_at_one_revision, walk
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Rejected
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
 
@@ -75,6 +75,6 @@ def test_a_compaction_meanwhile(monkeypatch: pytest.MonkeyPatch) -> None:
         return get_range(self, keys, **options)
 
     monkeypatch.setattr(Client, "get_range", compacting)
-    keys = [entry.key for entry in walk(at_one_revision([client]), KeyRange.of_prefix(b"k"))]
+    keys = [entry.key for entry in walk(reader_at_one_revision([client]), KeyRange.of_prefix(b"k"))]
     assert keys == [b"k0", b"k1", b"k2", b"k3"]
     assert revisions == [0, 4, 0]

@@ -11,11 +11,11 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.container_mappings import (
-    ends_with_container,
+    containing_volume,
+    is_deleted_with_container,
+    is_reachable_by_clients,
     published_ports,
-    reaches_clients,
-    seen_from_host,
-    volume_of,
+    translate_to_host,
 )
 
 ANY = "http://0.0.0.0:2379"
@@ -49,7 +49,7 @@ def test_a_server_listens_where_its_ports_were_published(
     listens: str, ports: t.Mapping[str, t.Sequence[str]], seen: str
 ) -> None:
     published = published_ports(container(**ports))
-    settings = seen_from_host({"ETCD_LISTEN_CLIENT_URLS": listens, "ETCD_NAME": ANY}, published)
+    settings = translate_to_host({"ETCD_LISTEN_CLIENT_URLS": listens, "ETCD_NAME": ANY}, published)
     assert settings["ETCD_LISTEN_CLIENT_URLS"] == seen
     assert settings["ETCD_NAME"] == ANY
 
@@ -61,21 +61,23 @@ def test_what_was_not_published_is_on_loopback() -> None:
         "ETCD_LISTEN_PEER_URLS": "http://0.0.0.0:2380",
         "ETCD_LISTEN_METRICS_URLS": "http://0.0.0.0:2381",
     }
-    seen = seen_from_host(settings, published_ports(container(p2379=["0.0.0.0:2379"], p2381=["127.0.0.1:9379"])))
+    seen = translate_to_host(settings, published_ports(container(p2379=["0.0.0.0:2379"], p2381=["127.0.0.1:9379"])))
     assert seen == {
         "ETCD_LISTEN_CLIENT_URLS": ANY,
         "ETCD_LISTEN_PEER_URLS": "http://127.0.0.1:2380",
         "ETCD_LISTEN_METRICS_URLS": "http://127.0.0.1:9379",
     }
-    assert seen_from_host({}, {})["ETCD_LISTEN_CLIENT_URLS"] == "http://127.0.0.1:2379"
+    assert translate_to_host({}, {})["ETCD_LISTEN_CLIENT_URLS"] == "http://127.0.0.1:2379"
 
 
 def test_whether_anybody_outside_reaches_a_container() -> None:
     ports = published_ports(container(p2379=["127.0.0.1:2379"]))
-    assert reaches_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, ports)
-    assert not reaches_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, {})
-    assert not reaches_clients({"ETCD_LISTEN_CLIENT_URLS": "http://127.0.0.1:2379"}, ports), "no port leads there"
-    assert not reaches_clients({}, ports), "by default, it listens on localhost"
+    assert is_reachable_by_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, ports)
+    assert not is_reachable_by_clients({"ETCD_LISTEN_CLIENT_URLS": ANY}, {})
+    assert not is_reachable_by_clients({"ETCD_LISTEN_CLIENT_URLS": "http://127.0.0.1:2379"}, ports), (
+        "no port leads there"
+    )
+    assert not is_reachable_by_clients({}, ports), "by default, it listens on localhost"
 
 
 @pytest.mark.parametrize(
@@ -88,7 +90,7 @@ def test_whether_anybody_outside_reaches_a_container() -> None:
     ],
 )
 def test_the_volume_of_an_engine(path: str, volume: str) -> None:
-    assert volume_of(path) == volume
+    assert containing_volume(path) == volume
 
 
 @pytest.mark.parametrize(
@@ -96,4 +98,4 @@ def test_the_volume_of_an_engine(path: str, volume: str) -> None:
 )
 def test_a_volume_that_ends_with_its_container(name: str, removed: bool, ends: bool) -> None:
     path = f"/var/lib/docker/volumes/{name}/_data"
-    assert ends_with_container(path, {"HostConfig": {"AutoRemove": removed}}) is ends
+    assert is_deleted_with_container(path, {"HostConfig": {"AutoRemove": removed}}) is ends

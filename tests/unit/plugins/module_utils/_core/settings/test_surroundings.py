@@ -9,11 +9,11 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.surroundings import (
+    container_directives,
     directives,
-    of_container,
-    of_process,
-    of_unit,
-    without,
+    lost_directives,
+    process_directives,
+    unit_directives,
 )
 
 BUSY = """\
@@ -64,7 +64,7 @@ Alias=etcd2.service
 
 
 def test_what_a_unit_does_besides_running_etcd() -> None:
-    assert of_unit(BUSY) == {
+    assert unit_directives(BUSY) == {
         "After": ["vault-agent.service"],
         "Before": ["flannel.service"],
         "OnFailure": ["page@%n.service"],
@@ -80,16 +80,18 @@ def test_what_a_unit_does_besides_running_etcd() -> None:
 
 def test_what_only_starts_etcd_is_nothing_special() -> None:
     command = "/sbin/runuser -u kv -- \\\n  /opt/kv/etcd-v3.5.9 \\\n   # where\n --data-dir=/srv/kv\n--name=kv \\\\\n"
-    assert of_unit(f"ExecStart={command}") == {}
+    assert unit_directives(f"ExecStart={command}") == {}
     assert (
-        of_unit("DynamicUser=no\nSyslogIdentifier=%N\nRequiresMountsFor=%t/containers\nExecStop=/etc/init.d/etcd stop")
+        unit_directives(
+            "DynamicUser=no\nSyslogIdentifier=%N\nRequiresMountsFor=%t/containers\nExecStop=/etc/init.d/etcd stop"
+        )
         == {}
     )
-    assert of_unit("DynamicUser=yes\nExecStart=/opt/kv/etcd3") == {"DynamicUser": ["yes"]}
+    assert unit_directives("DynamicUser=yes\nExecStart=/opt/kv/etcd3") == {"DynamicUser": ["yes"]}
 
 
 def test_what_every_unit_has_is_nothing_special() -> None:
-    assert without(of_unit(PACKAGED), directives("LimitNOFILE=65536")) == {}
+    assert lost_directives(unit_directives(PACKAGED), directives("LimitNOFILE=65536")) == {}
 
 
 @pytest.mark.parametrize(
@@ -103,23 +105,23 @@ def test_what_every_unit_has_is_nothing_special() -> None:
 )
 def test_what_another_unit_lacks(after: str, lost: dict[str, tuple[str, ...]]) -> None:
     """Lines that a drop-in sets are there afterwards, too."""
-    assert without({"LimitNOFILE": ["400000"], "ExecStopPost": ["/bin/a", "/bin/b"]}, directives(after)) == lost
+    assert lost_directives({"LimitNOFILE": ["400000"], "ExecStopPost": ["/bin/a", "/bin/b"]}, directives(after)) == lost
 
 
 def test_the_limits_of_a_container_are_those_of_a_unit() -> None:
     limits = {"Memory": 536870912, "NanoCpus": 1500000000, "CpusetCpus": "", "OomScoreAdj": 0}
-    assert of_container({"HostConfig": limits}) == {"MemoryMax": ["536870912"], "CPUQuota": ["150%"]}
-    assert of_container({}) == {}
+    assert container_directives({"HostConfig": limits}) == {"MemoryMax": ["536870912"], "CPUQuota": ["150%"]}
+    assert container_directives({}) == {}
 
 
 def test_what_only_a_process_shows() -> None:
     """A shell may have set variables and written the log."""
     environment = {"GOGC": "50", "GOMAXPROCS": "4", "PATH": "/bin", "ETCD_NAME": "kv", "HOME": "/"}
-    assert of_process(environment, ("/dev/null", "/var/log/kv.log"), 4) == {
+    assert process_directives(environment, ("/dev/null", "/var/log/kv.log"), 4) == {
         "Environment": ["GOGC=50"],
         "StandardError": ["append:/var/log/kv.log"],
     }
-    assert of_process({"GOMAXPROCS": "2"}, ("socket:[1]", "pipe:[2]"), 4) == {"Environment": ["GOMAXPROCS=2"]}
+    assert process_directives({"GOMAXPROCS": "2"}, ("socket:[1]", "pipe:[2]"), 4) == {"Environment": ["GOMAXPROCS=2"]}
 
 
 @pytest.mark.parametrize(
@@ -134,4 +136,4 @@ def test_what_only_a_process_shows() -> None:
     ],
 )
 def test_hooks_that_only_handle_the_container_are_not_to_be_kept(command: str, kept: list[str]) -> None:
-    assert of_unit(f"[Service]\nExecStartPre={command}\n").get("ExecStartPre", []) == kept
+    assert unit_directives(f"[Service]\nExecStartPre={command}\n").get("ExecStartPre", []) == kept

@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import (
     conflicting_drop_ins,
     digest,
-    on_host,
+    path_on_host,
     start_overrides,
     unit_changes,
     unit_drift,
@@ -99,7 +99,7 @@ def test_drop_ins_without_effect_do_not_conflict() -> None:
     ],
 )
 def test_path_on_host(path: str, volumes: str, found: str) -> None:
-    assert on_host(f"ExecStart=podman run {volumes} x", path) == found
+    assert path_on_host(f"ExecStart=podman run {volumes} x", path) == found
 
 
 def test_a_unit_that_differs_is_shown_by_directive_and_without_secrets() -> None:

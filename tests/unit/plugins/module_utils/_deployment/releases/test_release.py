@@ -22,10 +22,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases i
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
     Attempt,
     OnController,
-    arch_of,
+    binary_names,
     desired_release,
-    passwords,
-    programs,
+    password_masks,
+    upstream_arch,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.sources import Builder
@@ -139,7 +139,7 @@ def test_from_a_mirror(place: Place) -> None:
     assert place.content() == WHOLE
     assert {path.stat().st_mode & 0o777 for path in (place.dest.parent, place.dest, place.dest / "etcd")} == {0o755}
     assert place.left() == [".3.6.16.lock"]
-    assert release.present(str(place.dest)) == outcome.after
+    assert release.installed_release(str(place.dest)) == outcome.after
 
 
 def test_installed_release_needs_no_source(place: Place) -> None:
@@ -186,7 +186,7 @@ def test_corrupt_release_is_replaced(place: Place, damage: t.Callable[[Path], t.
     running = (place.dest / "etcdctl").open("rb")
     damage(place.dest)
     as_it_ran = running.read()
-    assert release.present(str(place.dest)) is None
+    assert release.installed_release(str(place.dest)) is None
     outcome = place.ensure(network)
     assert outcome.changed
     assert outcome.before is None
@@ -409,9 +409,9 @@ class FakeBuilder:
         if not self.says:
             raise ReleaseError("there is no Go")
         self.built += 1
-        for name in programs(version):
+        for name in binary_names(version):
             Path(workdir, name).write_bytes(program(name, self.says))
-        return {name: str(Path(workdir, name)) for name in programs(version)}
+        return {name: str(Path(workdir, name)) for name in binary_names(version)}
 
 
 def test_a_cached_archive_survives_a_power_cut(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -560,7 +560,7 @@ def test_release_is_never_incomplete(place: Place, monkeypatch: pytest.MonkeyPat
             patch.setattr("shutil.rmtree", lambda *_args, **_kwargs: None)
             with contextlib.suppress(Killed):
                 place.ensure(FakeFetcher(mirror(archive())))
-        observed = release.present(str(place.dest))
+        observed = release.installed_release(str(place.dest))
         assert observed is not None or not place.dest.exists()
         place.ensure(FakeFetcher(mirror(archive())))
         assert place.content() == WHOLE
@@ -582,7 +582,7 @@ def test_previous_release_is_restored_if_the_rename_fails(place: Place, monkeypa
         patch.setattr(os, "rename", rename)
         with pytest.raises(ReleaseError, match=r"cannot be installed in .*: No space left on device"):
             place.ensure(FakeFetcher(mirror(archive())))
-    previous = release.present(str(place.dest))
+    previous = release.installed_release(str(place.dest))
     assert previous is not None
     assert previous.version == "3.6.15"
 
@@ -728,7 +728,7 @@ def test_options_are_normalized() -> None:
     ("machine", "arch"), [("x86_64", "amd64"), ("aarch64", "arm64"), ("ppc64le", "ppc64le"), ("s390x", "s390x")]
 )
 def test_architectures(machine: str, arch: str) -> None:
-    assert arch_of(machine) == arch
+    assert upstream_arch(machine) == arch
 
 
 def test_passwords_of_sources(place: Place) -> None:
@@ -738,8 +738,8 @@ def test_passwords_of_sources(place: Place) -> None:
         "ftp://user:geheim@mirror",
         "https://user:geheim@[mirror",
     ):
-        assert passwords([unreadable]) == {":geheim@"}
-    assert passwords([secret, "go", MIRROR]) == {":ge%2Fheim@", ":ge/heim@"}
+        assert password_masks([unreadable]) == {":geheim@"}
+    assert password_masks([secret, "go", MIRROR]) == {":ge%2Fheim@", ":ge/heim@"}
     data = archive()
     outcome = place.ensure(FakeFetcher(mirror(data, base=secret)), sources=[secret])
     assert "heim" not in repr(outcome)

@@ -30,7 +30,7 @@ class Dns:
         self.program = directory / "dnsmasq"
         self.program.write_text("")
         self.program.chmod(0o755)
-        monkeypatch.setattr(_dedicated, "PROGRAM", str(self.program))
+        monkeypatch.setattr(_dedicated, "EXECUTABLE", str(self.program))
 
     def execute(self, args: list[str], **_more: t.Any) -> tuple[int, str, str]:
         program, option, test = args

@@ -45,7 +45,7 @@ def waiting_at(monkeypatch: pytest.MonkeyPatch) -> list[set[str]]:
         addresses.append(set(given))
         return contextlib.nullcontext()
 
-    monkeypatch.setattr(_dnsmasq, "queries_wait", queries_wait)
+    monkeypatch.setattr(_dnsmasq, "hold_queries", queries_wait)
     return addresses
 
 

@@ -90,11 +90,13 @@ def test_without_programs_no_key_is_created(tmp_path: Path, monkeypatch: pytest.
         return 0, "", ""
 
     def install() -> None:
-        monkeypatch.setattr(key_directory, "program_path", lambda name: f"/usr/bin/{name}" if name == "openssl" else "")
+        monkeypatch.setattr(
+            key_directory, "find_executable", lambda name: f"/usr/bin/{name}" if name == "openssl" else ""
+        )
         directory.create_keys(["server"])
 
     directory = KeyDirectory(str(tmp_path), Owner.current(), run)
-    monkeypatch.setattr(key_directory, "program_path", lambda _name: "")
+    monkeypatch.setattr(key_directory, "find_executable", lambda _name: "")
     tried(
         "module_utils/_instance/tls/key_directory.py",
         "Install openssl.",

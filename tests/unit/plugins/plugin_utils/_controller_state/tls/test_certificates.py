@@ -27,7 +27,7 @@ def public_key() -> str:
     return certificates.make_key()[1]
 
 
-def verify(tmp_path: Path, certificate: str, authority: certificates.Authority, *purpose: str) -> str:
+def verify(tmp_path: Path, certificate: str, authority: certificates.SigningCA, *purpose: str) -> str:
     """What ``openssl verify`` says; empty if it accepts the certificate."""
     (tmp_path / "ca").write_text(certificates.to_pem(authority.certificate))
     (tmp_path / "leaf").write_text(certificate)
@@ -57,37 +57,37 @@ def openssl(path: Path, *command: str) -> None:
 
 @pytest.mark.parametrize("purpose", ["sslserver", "sslclient"])
 def test_strict_clients_accept_a_member(tmp_path: Path, purpose: str) -> None:
-    authority = certificates.make_authority("etcd", NOW)
+    authority = certificates.generate_ca("etcd", NOW)
     signed = certificates.sign(authority, public_key(), NAMES, NOW)
     assert verify(tmp_path, signed, authority, "-purpose", purpose, "-verify_ip", "192.0.2.11") == ""
     assert "IP address mismatch" in verify(tmp_path, signed, authority, "-verify_ip", "192.0.2.12")
-    assert "verification failed" in verify(tmp_path, signed, certificates.make_authority("etcd", NOW))
+    assert "verification failed" in verify(tmp_path, signed, certificates.generate_ca("etcd", NOW))
 
 
 def test_a_client_is_not_a_server(tmp_path: Path) -> None:
-    authority = certificates.make_authority("etcd", NOW)
+    authority = certificates.generate_ca("etcd", NOW)
     signed = certificates.sign(authority, public_key(), ["app"], NOW, server=False, common_name="app")
     assert verify(tmp_path, signed, authority, "-purpose", "sslclient") == ""
     assert "purpose" in verify(tmp_path, signed, authority, "-purpose", "sslserver")
 
 
 def test_clients_of_the_previous_authority_accept_the_new_one(tmp_path: Path) -> None:
-    old, new = (certificates.make_authority("etcd", NOW) for _number in range(2))
-    crossed = certificates.Authority(new.certificate, new.key, (certificates.cross_sign(old, new, NOW),))
+    old, new = (certificates.generate_ca("etcd", NOW) for _number in range(2))
+    crossed = certificates.SigningCA(new.certificate, new.key, (certificates.cross_sign(old, new, NOW),))
     signed = certificates.sign(crossed, public_key(), NAMES, NOW)
     assert verify(tmp_path, signed, old) == verify(tmp_path, signed, new) == ""
 
 
 def test_a_renewed_authority_accepts_what_it_signed_before(tmp_path: Path) -> None:
-    authority = certificates.make_authority("etcd", NOW)
+    authority = certificates.generate_ca("etcd", NOW)
     signed = certificates.sign(authority, public_key(), NAMES, NOW)
-    renewed = certificates.renewed(authority, NOW)
+    renewed = certificates.renew_ca(authority, NOW)
     assert verify(tmp_path, signed, renewed) == ""
     assert renewed.certificate != authority.certificate
 
 
 def test_when_a_certificate_is_replaced() -> None:
-    authority, other = (certificates.make_authority("etcd", NOW - dt.timedelta(days=10)) for _number in range(2))
+    authority, other = (certificates.generate_ca("etcd", NOW - dt.timedelta(days=10)) for _number in range(2))
     signed = certificates.sign(authority, public_key(), NAMES, NOW)
     day = dt.timedelta(days=1)
 
@@ -110,18 +110,18 @@ def test_when_a_certificate_is_replaced() -> None:
 
 
 def test_files_that_are_no_usable_authority() -> None:
-    authority, other = (certificates.make_authority("etcd", NOW) for _number in range(2))
-    own, key = certificates.write_authority(authority)
+    authority, other = (certificates.generate_ca("etcd", NOW) for _number in range(2))
+    own, key = certificates.serialize_ca(authority)
     leaf = certificates.sign(authority, public_key(), NAMES, NOW)
 
     def problem(certificate: str, key: str, now: dt.datetime = NOW) -> str:
         with pytest.raises(InvalidInput) as caught:
-            certificates.read_authority(certificate, key, now, path="ca.crt")
+            certificates.load_ca(certificate, key, now, path="ca.crt")
         return str(caught.value)
 
-    assert certificates.read_authority(own, key, NOW, path="ca.crt").certificate == authority.certificate
+    assert certificates.load_ca(own, key, NOW, path="ca.crt").certificate == authority.certificate
     assert "is not a CA certificate" in problem(leaf, key)
-    assert "belongs to another certificate" in problem(own, certificates.write_authority(other)[1])
+    assert "belongs to another certificate" in problem(own, certificates.serialize_ca(other)[1])
     assert "expired on" in problem(own, key, NOW + dt.timedelta(days=8000))
     assert "there is no certificate" in problem("x", key)
     assert "cannot be read" in problem(own, "x")
@@ -129,7 +129,7 @@ def test_files_that_are_no_usable_authority() -> None:
 
 @pytest.mark.parametrize("name", ["Кластер конфигурации СПб " * 2, "etcd " * 20, "ü" * 47 + "€"])
 def test_a_common_name_of_any_cluster_is_short_enough(name: str) -> None:
-    common = certificates.common_name(certificates.make_authority(name, NOW).certificate)
+    common = certificates.common_name(certificates.generate_ca(name, NOW).certificate)
     assert len(common.encode()) <= 64
     assert name.startswith(common.rpartition(" ")[0])
 
@@ -159,7 +159,7 @@ def test_an_authority_whose_certificates_members_reject_is_refused(
     """Go's verifier, which etcd uses, or OpenSSL at level 2 has rejected the certificates of each of them."""
     texts = authority_of_openssl(tmp_path, CA, extensions, key=key)
     with pytest.raises(InvalidInput, match=reason):
-        certificates.read_authority(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
+        certificates.load_ca(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
 
 
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
@@ -171,7 +171,7 @@ def test_an_authority_that_only_cryptography_accepts_is_refused(
 ) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, **options)
     with pytest.raises(InvalidInput, match=reason):
-        certificates.read_authority(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
+        certificates.load_ca(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
 
 
 @pytest.mark.parametrize(
@@ -186,7 +186,7 @@ def test_an_authority_that_only_cryptography_accepts_is_refused(
 def test_an_authority_with_unusual_extensions_that_members_accept(tmp_path: Path, extensions: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, extensions)
     now = dt.datetime.now(dt.timezone.utc)
-    authority = certificates.read_authority(*texts, now, path="ca.crt")
+    authority = certificates.load_ca(*texts, now, path="ca.crt")
     (tmp_path / "leaf").write_text(certificates.sign(authority, public_key(), NAMES, now))
     openssl(tmp_path, "verify", "-auth_level", "2", "-CAfile", "ca.crt", "leaf")
 
@@ -207,7 +207,7 @@ def test_an_authority_with_unusual_extensions_that_members_accept(tmp_path: Path
 def test_an_authority_signs_only_for_names_that_it_may(tmp_path: Path, constraints: str, rejected: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, f"nameConstraints=critical,{constraints}")
     now = dt.datetime.now(dt.timezone.utc)
-    authority = certificates.read_authority(*texts, now, path="ca.crt")
+    authority = certificates.load_ca(*texts, now, path="ca.crt")
     more = ["*.apps.example.com"] if "apps" in constraints else []
     if rejected:
         with pytest.raises(InvalidInput, match=f"may not sign certificates for {rejected} "):
@@ -222,7 +222,7 @@ def test_a_renewed_authority_of_another_tool_may_sign_the_same(tmp_path: Path) -
     """Applications keep its former certificate. Those of easy-rsa name its serial number, too."""
     texts = authority_of_openssl(tmp_path, f"{CA},pathlen:0", IDENTIFIER)
     now = dt.datetime.now(dt.timezone.utc)
-    renewed = certificates.renewed(certificates.read_authority(*texts, now, path="ca.crt"), now)
+    renewed = certificates.renew_ca(certificates.load_ca(*texts, now, path="ca.crt"), now)
     assert not certificates.can_cross_sign([renewed.certificate])
 
     (tmp_path / "extensions").write_text("authorityKeyIdentifier=keyid,issuer:always")
@@ -246,12 +246,12 @@ def test_an_authority_with_its_name_in_another_encoding_is_another_one(tmp_path:
 
 def test_clients_that_only_trust_the_root_accept_members(tmp_path: Path) -> None:
     """With two authorities in between, as Active Directory often has them, and the file in any order."""
-    root, policy, issuing = (certificates.make_authority(name, NOW) for name in ("root", "policy", "issuing"))
+    root, policy, issuing = (certificates.generate_ca(name, NOW) for name in ("root", "policy", "issuing"))
     of_policy, of_issuing = certificates.cross_sign(root, policy, NOW), certificates.cross_sign(policy, issuing, NOW)
-    key = certificates.write_authority(issuing)[1]
+    key = certificates.serialize_ca(issuing)[1]
     for others in ((of_policy, root.certificate), (root.certificate, of_policy)):
         text = "".join(map(certificates.to_pem, (of_issuing, *others)))
-        authority = certificates.read_authority(text, key, NOW, path="ca.crt")
+        authority = certificates.load_ca(text, key, NOW, path="ca.crt")
         assert verify(tmp_path, certificates.sign(authority, public_key(), NAMES, NOW), root) == ""
 
 
@@ -259,7 +259,7 @@ def test_a_renewed_ca_keeps_its_limits(tmp_path: Path) -> None:
     limits = ("nameConstraints=critical,permitted;DNS:.example.com", "extendedKeyUsage=serverAuth,clientAuth")
     text, key = authority_of_openssl(tmp_path, CA, IDENTIFIER, *limits)
     (former,) = certificates.read_certificates(text)
-    authority = certificates.Authority(former, serialization.load_pem_private_key(key.encode(), None))
-    renewed = certificates.renewed(authority, NOW).certificate
+    authority = certificates.SigningCA(former, serialization.load_pem_private_key(key.encode(), None))
+    renewed = certificates.renew_ca(authority, NOW).certificate
     for kind in (x509.NameConstraints, x509.ExtendedKeyUsage):
         assert renewed.extensions.get_extension_for_class(kind) == former.extensions.get_extension_for_class(kind)

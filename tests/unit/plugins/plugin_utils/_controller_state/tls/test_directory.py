@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
-    urls_from_here,
+    controller_client_urls,
     write_operator_files,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
@@ -173,11 +173,11 @@ def test_an_authority_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Pa
 
 
 def test_applications_that_only_trust_a_companys_root_accept_a_new_authority(tmp_path: Path) -> None:
-    root, issuing = (certificates.make_authority(name, NOW) for name in ("root", "issuing"))
-    own = certificates.Authority(certificates.cross_sign(root, issuing, NOW), issuing.key)
+    root, issuing = (certificates.generate_ca(name, NOW) for name in ("root", "issuing"))
+    own = certificates.SigningCA(certificates.cross_sign(root, issuing, NOW), issuing.key)
     company = tmp_path / "pki"
     company.mkdir()
-    for name, text in zip(("ca.crt", "ca.key"), certificates.write_authority(own)):
+    for name, text in zip(("ca.crt", "ca.key"), certificates.serialize_ca(own)):
         (company / name).write_text(text)
     directory = Directory(str(company))
     directory.apply(CREATE, NOW)
@@ -251,7 +251,7 @@ def test_the_controller_gets_addresses_in_place_of_names_that_only_members_resol
         by_dns = spec(
             **BY_DNS, dns_hosts=dns, dns_addresses=("2001:db8::1",), connections=Connections(clients=("https",))
         )
-        assert list(urls_from_here([by_dns], [desired_member(by_dns)])) == [expected]
+        assert list(controller_client_urls([by_dns], [desired_member(by_dns)])) == [expected]
 
 
 @pytest.mark.parametrize("key", [None, "of another clone"])

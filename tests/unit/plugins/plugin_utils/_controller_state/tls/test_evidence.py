@@ -39,8 +39,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
     prepare_tls,
-    with_own_authorities,
-    with_own_copies,
+    with_own_backup_directory,
+    with_own_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
@@ -55,7 +55,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 FORGED_NAMES = ("*.example.org", "192.0.2.99", "bank.example.org")
-FOREIGN = certificates.make_authority("foreign", NOW)
+FOREIGN = certificates.generate_ca("foreign", NOW)
 FOREIGN_TEXT = certificates.to_pem(FOREIGN.certificate)
 SETTINGS = {CLIENTS: "ETCD_TRUSTED_CA_FILE", PEERS: "ETCD_PEER_TRUSTED_CA_FILE"}
 
@@ -70,7 +70,7 @@ class Reporting(Cluster):
         self.change: t.Callable[[ObservedHost], ObservedHost] = lambda host: host
         if company:
             path.mkdir()
-            for name, text in zip(("ca.crt", "ca.key"), certificates.write_authority(authority_with(rsa_key()))):
+            for name, text in zip(("ca.crt", "ca.key"), certificates.serialize_ca(authority_with(rsa_key()))):
                 (path / name).write_text(text)
 
     def observe(self) -> dict[str, ObservedHost]:
@@ -80,9 +80,9 @@ class Reporting(Cluster):
         return {**hosts, "etcd1": self.change(dataclasses.replace(first, system=system, data=data))}
 
     def names(self) -> set[str]:
-        return certificates.names_of(certificates.read_certificates(self.files["etcd1"]["server.crt"])[0])
+        return certificates.subject_alt_names(certificates.read_certificates(self.files["etcd1"]["server.crt"])[0])
 
-    def present(self, authority: certificates.Authority, names: t.Iterable[str], *, server: bool = True) -> None:
+    def present(self, authority: certificates.SigningCA, names: t.Iterable[str], *, server: bool = True) -> None:
         signed = certificates.sign(authority, self.keys["etcd1"]["server"], names, NOW, server=server)
         self.files["etcd1"]["server.crt"] = signed
 
@@ -115,7 +115,7 @@ def cluster(tmp_path: Path) -> Reporting:
 @pytest.mark.parametrize("imitates", [False, True], ids=["self-signed", "with the CA's name and key identifier"])
 def test_names_of_a_forged_certificate_are_not_signed(cluster: Reporting, imitates: bool) -> None:
     genuine, before = cluster.directory.authority(CLIENTS, NOW).certificate, cluster.names()
-    forger = certificates.Authority(genuine if imitates else FOREIGN.certificate, FOREIGN.key)
+    forger = certificates.SigningCA(genuine if imitates else FOREIGN.certificate, FOREIGN.key)
     cluster.present(forger, [*before, *FORGED_NAMES])
     assert f"omits {', '.join(FORGED_NAMES)}" in cluster.plan().needed.reasons["etcd1"]
     cluster.run()
@@ -188,7 +188,7 @@ def test_reported_names_that_are_signed_are_in_the_plan(cluster: Reporting) -> N
 )
 def test_signatures_are_verified_with_old_versions_of_cryptography(make_key: t.Callable[[], t.Any]) -> None:
     authority, public_key = authority_with(make_key()), certificates.make_key()[1]
-    forger = certificates.Authority(authority.certificate, FOREIGN.key)
+    forger = certificates.SigningCA(authority.certificate, FOREIGN.key)
     genuine, forged = (
         certificates.read_certificates(certificates.sign(signer, public_key, ["a"], NOW))[0]
         for signer in (authority, forger)
@@ -302,10 +302,12 @@ class Site(Reporting):
         (top / inventory).touch()
 
     def hosts(self) -> HostsOfCluster:
-        return with_own_copies(HostsOfCluster(self.name, tuple(self.specs), self.observe(), (), ()), [self.inventory])
+        return with_own_backup_directory(
+            HostsOfCluster(self.name, tuple(self.specs), self.observe(), (), ()), [self.inventory]
+        )
 
     def find(self) -> str:
-        return with_own_authorities(self.hosts(), Directory, check_mode=False)[0].specs[0].tls_dir
+        return with_own_ca_directory(self.hosts(), Directory, check_mode=False)[0].specs[0].tls_dir
 
     def site(self) -> str:
         self.directory = Directory(self.find())

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.serialization.pkcs7 import serialize_certificates
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certificates import is_plain
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certificates import is_pem
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     CLIENTS,
@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
 
 NOW = dt.datetime.now(dt.timezone.utc)
-COMPANY = certificates.make_authority("Büro", NOW)
-CERTIFICATE, KEY = certificates.write_authority(COMPANY)
+COMPANY = certificates.generate_ca("Büro", NOW)
+CERTIFICATE, KEY = certificates.serialize_ca(COMPANY)
 
 
 def pkcs7(text: str) -> bytes:
@@ -72,7 +72,7 @@ def test_an_authority_is_read_wherever_people_put_it(tmp_path: Path, name: str) 
     assert directory.authority(CLIENTS, NOW).certificate == COMPANY.certificate
 
     write_operator_files(directory, ["https://192.0.2.1:2379"], NOW)
-    assert is_plain((tmp_path / "ca.crt").read_text(errors="replace")), "applications and etcdctl read the file"
+    assert is_pem((tmp_path / "ca.crt").read_text(errors="replace")), "applications and etcdctl read the file"
 
     texts = {file: (tmp_path / file).read_bytes() for file in ("peer-ca.crt", "peer-ca.key")}
     texts["ca.crt"] = convert(CERTIFICATE)

@@ -25,7 +25,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_own, first_expiry
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import (
+    check_user_certificates,
+    first_expiry,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -38,7 +41,7 @@ SETTINGS = {
     "key-file": "/pki/server.key",
     "trusted-ca-file": "/pki/ca.crt",
 }
-AUTHORITY, OTHER = (certificates.make_authority("company", NOW) for _number in range(2))
+AUTHORITY, OTHER = (certificates.generate_ca("company", NOW) for _number in range(2))
 SPEC = MemberSpec(
     host="etcd1",
     cluster="etcd",
@@ -54,7 +57,7 @@ SPEC = MemberSpec(
 )
 
 
-def signed(*names: str, authority: certificates.Authority = AUTHORITY, **options: t.Any) -> str:
+def signed(*names: str, authority: certificates.SigningCA = AUTHORITY, **options: t.Any) -> str:
     return certificates.sign(authority, certificates.make_key()[1], names or ("etcd1.example.com",), NOW, **options)
 
 
@@ -88,7 +91,7 @@ def observed(text: str, problem: str = "", *, running: bool = False) -> Observed
     ],
 )
 def test_refused_before_a_server_starts_with_it(text: str, problem: str, reason: str) -> None:
-    errors, notes = check_own([SPEC], {"etcd1": observed(text, problem)}, NOW)
+    errors, notes = check_user_certificates([SPEC], {"etcd1": observed(text, problem)}, NOW)
     assert [reason in str(error) for error in errors] == ([True] if reason else [])
     assert not notes
 
@@ -96,10 +99,10 @@ def test_refused_before_a_server_starts_with_it(text: str, problem: str, reason:
 def test_a_server_that_runs_with_it_is_left_alone() -> None:
     later = NOW + dt.timedelta(days=1080)
     host = observed(signed(), running=True)
-    errors, (note,) = check_own([SPEC], {"etcd1": host}, later)
+    errors, (note,) = check_user_certificates([SPEC], {"etcd1": host}, later)
     assert not errors
     assert "expires soon" in note
-    errors, (note,) = check_own([SPEC], {"etcd1": observed(signed())}, later)
+    errors, (note,) = check_user_certificates([SPEC], {"etcd1": observed(signed())}, later)
     assert not errors, "a short life is no error"
     end = first_expiry(host)
     assert end is not None
@@ -113,7 +116,7 @@ def test_authorities_that_etcd_cannot_read_are_refused_with_their_file() -> None
     host = dataclasses.replace(
         host, certificates=(leaf, dataclasses.replace(authority, problem="is not in PEM format"))
     )
-    ((error,), notes) = check_own([SPEC], {"etcd1": host}, NOW)
+    ((error,), notes) = check_user_certificates([SPEC], {"etcd1": host}, NOW)
     assert "trusted-ca-file: /pki/ca.crt is not in PEM format" in str(error)
     assert not notes
 
@@ -125,7 +128,7 @@ def test_the_user_of_the_new_unit_must_be_able_to_read_them(managed: bool, error
     blocked = dataclasses.replace(host.certificates[0], obstacle="/pki (0700 of root:root)")
     files = ObservedFiles(environment={"ETCD_NAME": "etcd1"} if managed else None)
     host = dataclasses.replace(host, certificates=(blocked, host.certificates[1]), files=files)
-    problems, _notes = check_own([dataclasses.replace(SPEC, user="etcd")], {"etcd1": host}, NOW)
+    problems, _notes = check_user_certificates([dataclasses.replace(SPEC, user="etcd")], {"etcd1": host}, NOW)
     assert ["the user etcd cannot read /pki/server.crt, because of /pki" in str(error) for error in problems] == [
         True
     ] * errors
@@ -133,7 +136,7 @@ def test_the_user_of_the_new_unit_must_be_able_to_read_them(managed: bool, error
 
 def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     """Public authorities issue no others."""
-    authority = certificates.make_authority("public", NOW)
+    authority = certificates.generate_ca("public", NOW)
     key = authority.key.public_key()
     leaf = (
         x509.CertificateBuilder()
@@ -154,7 +157,7 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
         ({"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}, 0),
     ):
         spec = dataclasses.replace(SPEC, settings={**SETTINGS, **settings})
-        assert len(check_own([spec], {"etcd1": host}, NOW)[0]) == errors
+        assert len(check_user_certificates([spec], {"etcd1": host}, NOW)[0]) == errors
 
 
 @pytest.mark.parametrize(
@@ -167,7 +170,7 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
 )
 @pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
 def test_what_etcd_rejects_though_openssl_has_signed_it(tmp_path: Path, options: list[str], reason: str) -> None:
-    text, key = certificates.write_authority(AUTHORITY)
+    text, key = certificates.serialize_ca(AUTHORITY)
     (tmp_path / "ca.crt").write_text(text)
     (tmp_path / "ca.key").write_text(key)
     (tmp_path / "extensions").write_text("subjectAltName=DNS:etcd1.example.com\nauthorityKeyIdentifier=keyid\n")
@@ -176,7 +179,7 @@ def test_what_etcd_rejects_though_openssl_has_signed_it(tmp_path: Path, options:
     for command in (request, [*issue, *([] if "-set_serial" in options else ["-CAcreateserial"]), *options]):
         done = subprocess.run(["openssl", *command], cwd=tmp_path, check=True, capture_output=True, text=True)
     later = dt.datetime.now(dt.timezone.utc) + dt.timedelta(minutes=5)
-    errors, _notes = check_own([SPEC], {"etcd1": observed(done.stdout)}, later)
+    errors, _notes = check_user_certificates([SPEC], {"etcd1": observed(done.stdout)}, later)
     assert [reason in str(error) for error in errors] == ([True] if reason else [])
 
 
@@ -186,7 +189,7 @@ def test_files_to_replace() -> None:
         host = observed(signed(), leaf)
         trusted = dataclasses.replace(host.certificates[1], problem=authority)
         host = dataclasses.replace(host, certificates=(host.certificates[0], trusted))
-        return check_own([SPEC], {"etcd1": host}, NOW)[0]
+        return check_user_certificates([SPEC], {"etcd1": host}, NOW)[0]
 
     tried(
         "plugin_utils/_controller_state/tls/own.py",
@@ -204,6 +207,9 @@ def test_files_to_replace() -> None:
 
 def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:
     host = {"etcd1": observed(signed(authority=OTHER))}
-    (error,), _notes = check_own([SPEC], host, NOW)
+    (error,), _notes = check_user_certificates([SPEC], host, NOW)
     assert "was not issued by a CA in /pki/ca.crt" in error.problem
-    assert check_own([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == ([], [])
+    assert check_user_certificates([dataclasses.replace(SPEC, connect_ca_path="/pki/server-ca.crt")], host, NOW) == (
+        [],
+        [],
+    )

@@ -31,19 +31,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
     CA_LIFETIME,
-    Authority,
+    SigningCA,
     cross_sign,
-    make_authority,
+    generate_ca,
     make_key,
-    write_authority,
+    serialize_ca,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import KINDS, PEERS, Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.names import certificate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import (
     Secured,
     host_files,
+    make_signer,
     secure,
-    sign_for,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import check_tls, next_change
@@ -174,7 +174,7 @@ class Cluster:
         spec = next(spec for spec in planned.specs if spec.host == host)
         digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
         names = sorted(planned.needed.names[host].signed)
-        sign = sign_for(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
+        sign = make_signer(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
         files = sign(self.keys[host])
         for name in host_files(spec, self.observe()[host], desired_member(spec).environment).get("absent", []):
             del self.files[host][name]
@@ -301,12 +301,10 @@ def test_an_authority_that_may_not_sign_for_members_is_refused_before_anything_c
 
 def test_an_intermediate_authority_that_expires_soon_is_named(cluster: Cluster) -> None:
     """Only those who issued it can renew it."""
-    root, issuing = (make_authority(name, NOW) for name in ("root", "issuing"))
+    root, issuing = (generate_ca(name, NOW) for name in ("root", "issuing"))
     company = Path(cluster.directory.path)
     company.mkdir()
-    for name, text in zip(
-        ("ca.crt", "ca.key"), write_authority(Authority(cross_sign(root, issuing, NOW), issuing.key))
-    ):
+    for name, text in zip(("ca.crt", "ca.key"), serialize_ca(SigningCA(cross_sign(root, issuing, NOW), issuing.key))):
         (company / name).write_text(text)
     assert not cluster.plan().notes
     cluster.now = NOW + CA_LIFETIME - dt.timedelta(days=20)

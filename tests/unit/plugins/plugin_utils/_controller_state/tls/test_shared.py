@@ -26,13 +26,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     CLIENTS,
     Directory,
-    directory_of,
+    open_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import is_certified
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
-    with_own_authorities,
-    with_own_copies,
+    with_own_backup_directory,
+    with_own_ca_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
@@ -52,7 +52,7 @@ class Neighbour(Cluster):
 
     def own(self, *, check_mode: bool = False) -> shared.ClusterCADirectory:
         accepted = trusted_by_members(self.specs, self.observe()).get(CLIENTS, ())
-        return shared.own_authorities(
+        return shared.find_ca_directory(
             self.default, self.owner, accepted, Directory, is_certified=self.is_certified, check_mode=check_mode
         )
 
@@ -161,8 +161,8 @@ def test_the_other_one_has_changed_its_authority_before(tmp_path: Path) -> None:
 def test_the_authority_of_a_company_stays(tmp_path: Path) -> None:
     default = tmp_path / ".etcd/pki/etcd"
     default.mkdir(parents=True)
-    company = certificates.renewed(certificates.make_authority("etcd", NOW), NOW)
-    for name, text in zip(("ca.crt", "ca.key"), certificates.write_authority(company)):
+    company = certificates.renew_ca(certificates.generate_ca("etcd", NOW), NOW)
+    for name, text in zip(("ca.crt", "ca.key"), certificates.serialize_ca(company)):
         (default / name).write_text(text)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(certificates, "is_generated", lambda _authority: False)
@@ -216,7 +216,7 @@ def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, not
     named = place in ("named", "new")
     path = f"{default}-2" if place == "new" else str(default)
     open_directory = functools.partial(Directory, is_chosen=named)
-    own = shared.own_authorities(
+    own = shared.find_ca_directory(
         path,
         blank,
         (),
@@ -229,7 +229,7 @@ def test_what_new_machines_mean_for_applications(tmp_path: Path, place: str, not
     assert note in own.note
     if named:
         assert read_owner(path) == blank, "which later runs find by that"
-        again = shared.own_authorities(
+        again = shared.find_ca_directory(
             str(default), blank, (), Directory, is_certified=lambda _authorities: False, check_mode=False
         )
         assert again == shared.ClusterCADirectory(path)
@@ -247,12 +247,12 @@ def test_a_copy_for_other_machines_is_asked_about_only_if_it_matters(
     staging = Neighbour(copied, 2)
     staging.set(**variables)
     hosts = HostsOfCluster("etcd", tuple(staging.specs), staging.observe(), (), ())
-    planned = with_own_copies(hosts, ["1.yml"])
+    planned = with_own_backup_directory(hosts, ["1.yml"])
     if variables:
-        assert with_own_authorities(planned, Directory, check_mode=False) == (planned, "")
+        assert with_own_ca_directory(planned, Directory, check_mode=False) == (planned, "")
     else:
         with pytest.raises(InvalidInput, match="It is not certain whether that is this cluster"):
-            with_own_authorities(planned, Directory, check_mode=False)
+            with_own_ca_directory(planned, Directory, check_mode=False)
 
 
 def test_a_directory_is_chosen_by_an_option_of_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -260,4 +260,4 @@ def test_a_directory_is_chosen_by_an_option_of_the_run(monkeypatch: pytest.Monke
     templar = Templar(DataLoader())
     for options, is_chosen in (({"etcd_tls_dir": "pki"}, True), ({"etcd_version": "3.6.16"}, False)):
         monkeypatch.setattr(load_extra_vars, "extra_vars", options, raising=False)
-        assert directory_of(DataLoader(), templar, {"etcd_tls_dir": "pki"}, "pki").is_chosen == is_chosen
+        assert open_ca_directory(DataLoader(), templar, {"etcd_tls_dir": "pki"}, "pki").is_chosen == is_chosen

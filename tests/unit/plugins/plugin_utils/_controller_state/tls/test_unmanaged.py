@@ -44,14 +44,14 @@ SETTINGS = {
 }
 
 
-def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.Authority:
+def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:
     """An authority of another tool, with a key of another kind, and another way to calculate its identifier."""
     own = certificates._Identity(
-        certificates.make_authority(name, NOW).certificate.subject,
+        certificates.generate_ca(name, NOW).certificate.subject,
         key.public_key(),
         x509.SubjectKeyIdentifier(b"\1" * 20),
     )
-    return certificates.Authority(certificates._build_ca_certificate(own, own, key, NOW, 10 * YEAR), key)
+    return certificates.SigningCA(certificates._build_ca_certificate(own, own, key, NOW, 10 * YEAR), key)
 
 
 @functools.lru_cache(maxsize=None)
@@ -103,7 +103,7 @@ class FormerCluster(Cluster):
                 hosts[host] = dataclasses.replace(hosts[host], process=None, local=None, files=files)
         return hosts
 
-    def hand_over(self, authority: certificates.Authority, *names: str) -> None:
+    def hand_over(self, authority: certificates.SigningCA, *names: str) -> None:
         """Put an authority into the directory, in the format in which kubeadm has it."""
         directory = Path(self.directory.path)
         directory.mkdir(exist_ok=True)
@@ -154,10 +154,10 @@ def test_the_former_authority_signs_until_it_is_replaced(tmp_path: Path) -> None
 
 def test_authorities_with_any_key_and_any_identifier_can_sign_and_be_renewed(tmp_path: Path) -> None:
     authority = authority_with(ed25519.Ed25519PrivateKey.generate())
-    for successor in (certificates.renewed(authority, NOW), authority):
+    for successor in (certificates.renew_ca(authority, NOW), authority):
         leaf = certificates.read_certificates(certificates.sign(successor, certificates.make_key()[1], ["a"], NOW))[0]
         assert certificates.is_issuer(authority.certificate, leaf)
-    crossed = certificates.cross_sign(authority, certificates.make_authority("new", NOW), NOW)
+    crossed = certificates.cross_sign(authority, certificates.generate_ca("new", NOW), NOW)
     assert certificates.is_issuer(authority.certificate, crossed)
 
 
@@ -267,9 +267,9 @@ def test_members_may_require_names_that_new_certificates_lack(
 
 def test_members_that_only_accept_the_root_need_all_authorities_below_it(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki")
-    root, policy, issuing = (certificates.make_authority(name, NOW) for name in ("root", "policy", "issuing"))
+    root, policy, issuing = (certificates.generate_ca(name, NOW) for name in ("root", "policy", "issuing"))
     of_policy, of_issuing = certificates.cross_sign(root, policy, NOW), certificates.cross_sign(policy, issuing, NOW)
-    company = certificates.Authority(of_issuing, issuing.key, (of_issuing, of_policy))
+    company = certificates.SigningCA(of_issuing, issuing.key, (of_issuing, of_policy))
     for host, files in cluster.texts.items():
         files["server.crt"] = certificates.sign(company, cluster.keys[host]["server"], ["lb.test"], NOW)
         files["ca.crt"] = certificates.to_pem(root.certificate)

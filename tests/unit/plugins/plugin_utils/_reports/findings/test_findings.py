@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
     Versions,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, findings_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
 
 ROOT = Path(__file__).resolve().parents[6]
 HOUR, DAY = 3600.0, 86400.0
@@ -77,7 +77,7 @@ def writes(series: str, *, fast: float, slow: float) -> dict[str, float]:
 
 
 def codes(*servers: Server) -> list[str]:
-    return [f"{finding.code} {finding.subject}" for finding in findings_of("main", servers)]
+    return [f"{finding.code} {finding.subject}" for finding in diagnose_cluster("main", servers)]
 
 
 def test_nothing_is_wrong_with_a_quiet_cluster() -> None:
@@ -135,7 +135,7 @@ def test_a_quiet_cluster_is_judged_since_its_start(age: float, count: float, *, 
     member = server("etcd1", {"process_start_time_seconds": NOW - age, **writes("wal_fsync", fast=0, slow=count)})
     assert codes(member) == ["disk-slow etcd1"] * expected
     if expected:
-        (finding,) = findings_of("main", [member])
+        (finding,) = diagnose_cluster("main", [member])
         assert finding.reason == (
             "the disk is slow: 99 % of 2,000 writes to the WAL since the start 60 min ago took up to 64 ms, "
             "and etcd needs less than 10 ms"
@@ -191,7 +191,7 @@ def test_the_clock_that_differs_from_most(ahead: tuple[float, ...], round_trip: 
 @pytest.mark.parametrize(("ahead", "evidence"), [(90.0, "it is 90 s ahead of"), (-90.0, "it is 90 s behind")])
 def test_a_clock_may_be_fast_or_slow(ahead: float, evidence: str) -> None:
     peers = (ObservedPeer("id-etcd2", 0.0, ahead), ObservedPeer("id-etcd3", 0.0, 0.0))
-    (finding,) = findings_of("main", [server(peers=peers), server("etcd2"), server("etcd3")])
+    (finding,) = diagnose_cluster("main", [server(peers=peers), server("etcd2"), server("etcd3")])
     assert f"{evidence} the clock of etcd" in finding.reason
 
 
@@ -257,7 +257,9 @@ def test_limits(member: Server, expected: list[str]) -> None:
 )
 def test_settings_are_compared_by_what_they_mean(first: str, second: str, evidence: str) -> None:
     name = "ETCD_AUTO_COMPACTION_RETENTION"
-    findings = findings_of("main", [server("etcd1", settings={name: first}), server("etcd2", settings={name: second})])
+    findings = diagnose_cluster(
+        "main", [server("etcd1", settings={name: first}), server("etcd2", settings={name: second})]
+    )
     assert [finding.reason.partition(": ")[2] for finding in findings] == [evidence] * bool(evidence)
 
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPeer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, findings_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import (
     DAY,
     HOUR,
@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def check(*servers: Server) -> None:
-    for finding in findings_of("main", servers):
+    for finding in diagnose_cluster("main", servers):
         raise QuorumError(finding.reason, remedy=finding.remedy)
 
 

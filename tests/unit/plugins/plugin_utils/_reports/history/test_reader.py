@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.reader import readers_of
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.reader import choose_readers
 
 
 def log(cluster: str, seconds: int, before: int, reached: int, *ids: str) -> dict[str, t.Any]:
@@ -27,14 +27,14 @@ def test_the_history_is_read_where_a_member_was_not_behind() -> None:
         "whole": log("a", 3590, 99, 102, "a2", "a1"),
         "other": log("b", 3600, 500, 500, "b1"),
     }
-    assert readers_of(logs) == {"stopped": "whole", "replaced": "whole", "whole": "whole", "other": "other"}
+    assert choose_readers(logs) == {"stopped": "whole", "replaced": "whole", "whole": "whole", "other": "other"}
 
 
 def test_clusters_with_one_name_are_read_one_by_one() -> None:
     """A host without data may be of either."""
     logs = {"new": log("a", 0, 0, 0), "n1": log("a", 60, 9, 9, "a1"), "n2": log("a", 60, 5, 5, "a2")}
-    assert readers_of(logs) == {"new": "n1", "n1": "n1", "n2": "n2"}
+    assert choose_readers(logs) == {"new": "n1", "n1": "n1", "n2": "n2"}
 
 
 def test_all_machines_are_new() -> None:
-    assert set(readers_of({f"n{number}": log("a", 0, 0, 0) for number in range(3)}).values()) == {"n0"}
+    assert set(choose_readers({f"n{number}": log("a", 0, 0, 0) for number in range(3)}).values()) == {"n0"}

@@ -11,7 +11,10 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import text_of, with_times
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import (
+    format_history,
+    with_median_times,
+)
 
 RESTORE = "ansible-playbook quorum.etcd.restore"
 NOON = 1_797_854_400.0  # 2026-12-21 12:00:00 UTC
@@ -36,7 +39,7 @@ def change(*keys: str, action: str = "deleted", **values: t.Any) -> dict[str, t.
 
 def shown(*changes: dict[str, t.Any], gaps: t.Sequence[t.Sequence[float]] = (), **more: t.Any) -> list[str]:
     result = {"changes": changes, "more": False, "gaps": list(gaps), "since": NOON, "until": NOON + 3600}
-    return text_of(result, more.pop("keys", ()), more.pop("restore", RESTORE), **more).splitlines()
+    return format_history(result, more.pop("keys", ()), more.pop("restore", RESTORE), **more).splitlines()
 
 
 def test_the_command_brings_back_what_one_request_has_deleted() -> None:
@@ -63,7 +66,7 @@ def test_the_hour_that_clocks_show_twice(monkeypatch: pytest.MonkeyPatch) -> Non
         "since": night,
         "until": night + 7200,
     }
-    table = text_of(result, (), RESTORE).splitlines()
+    table = format_history(result, (), RESTORE).splitlines()
     assert table[0].endswith(" from 2026-10-25 00:30:00 to 02:30:00 UTC")
     assert table[2].startswith("  00:30:05.0")
     assert "etcd_restore=2026-10-25T00:30:04.999Z " in table[3]
@@ -115,10 +118,10 @@ def test_values_are_only_shown_if_they_are_asked_for() -> None:
 def test_the_time_is_that_of_most_members(
     own: float, exact: bool, others: list[list[float | None]], expected: tuple[t.Any, ...]
 ) -> None:
-    (timed,) = with_times([change("/a", time=own, exact=exact)], others)
+    (timed,) = with_median_times([change("/a", time=own, exact=exact)], others)
     assert (timed["time"], timed["exact"], timed.get("first")) == expected
 
 
 def test_what_is_restored_is_from_before_any_log_had_the_change() -> None:
-    (timed,) = with_times([change("/a", time=NOON + 2)], [[NOON + 1], [NOON + 3]])
+    (timed,) = with_median_times([change("/a", time=NOON + 2)], [[NOON + 1], [NOON + 3]])
     assert "etcd_restore=2026-12-21T12:00:00.999" in shown(timed)[3]

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import (
     AUTOMATIC,
-    DAY,
+    DAY_SECONDS,
     MANUAL,
     MAX_RUNS_PER_DAY,
     Attempt,
@@ -62,7 +62,7 @@ def test_a_playbook_that_does_not_help_is_not_run_forever() -> None:
     attempts = [Attempt("main", SITE, 100.0 * number, "unchanged") for number in range(1, MAX_RUNS_PER_DAY + 1)]
     assert "3 times" in objection(DOWN, attempts, 1000.0)
     assert not objection(DOWN, attempts[1:], 1000.0)
-    assert not objection(DOWN, attempts, 101.0 + DAY)
+    assert not objection(DOWN, attempts, 101.0 + DAY_SECONDS)
     assert not objection(Remedy("other", DOWN.alerts, SITE), attempts, 1000.0)
     assert not objection(Remedy("main", (), BACKUP), attempts, 1000.0)
 

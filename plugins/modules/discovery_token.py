@@ -198,7 +198,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._client.transport import Connection
 from ..module_utils._discovery.protocols import PROTOCOLS, environment, open_discovery_service
-from ..module_utils._discovery.registry import DiscoveryService, ObservedToken, make, remove
+from ..module_utils._discovery.tokens import DiscoveryService, ObservedToken, make, remove
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 Result = t.Dict[str, t.Any]

@@ -128,7 +128,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._discovery.protocols import PROTOCOLS, open_discovery_service
-from ..module_utils._discovery.registry import facts, observe
+from ..module_utils._discovery.tokens import facts, observe
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
 

@@ -49,7 +49,7 @@ with tempfile.TemporaryFile() as output:
 _COMPLETE = """
 import sys
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal
-print(wal.last_entry(sys.argv[1]), wal.complete(sys.argv[1]))
+print(wal.last_entry(sys.argv[1]), wal.commit_all_entries(sys.argv[1]))
 """
 
 

@@ -11,12 +11,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import (
-    ObservedToken,
-    make,
-    observe,
-    remove,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken, make, observe, remove
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
     Http,
     PublicDiscoveryService,

@@ -25,7 +25,8 @@ def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
 class Host:
     """A fake of systemd, its processes, the clock and the files, as far as a stateless service needs them.
 
-    It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once, and a unit that
+    It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once,
+    and a unit that
     contains a word in ``deaf`` never accepts connections.
     """
 

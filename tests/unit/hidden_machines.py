@@ -34,8 +34,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import _observe_data
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Drain
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.drain import Drain
 from ansible_collections.quorum.etcd.tests.unit import simulation
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 from ansible_collections.quorum.etcd.tests.unit.simulation import Data, Host, client_url

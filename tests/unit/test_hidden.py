@@ -19,7 +19,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout import absence as _absence
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import drain as _absence
 from ansible_collections.quorum.etcd.tests.unit.hidden_world import RULES, Event, HiddenWorld
 
 SEEDS = 3_000 if "SOAK" in os.environ else 150

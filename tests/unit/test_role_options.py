@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import server_options

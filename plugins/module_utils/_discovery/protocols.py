@@ -17,7 +17,7 @@ from .._client.keys import connected
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import InvalidInput
-from .registry import PREFIX, DiscoveryService, ObservedToken, parse_registration, with_registrations
+from .tokens import PREFIX, DiscoveryService, ObservedToken, parse_registration, with_registrations
 from .v2 import PublicDiscoveryService, UrlHttp, V2DiscoveryService
 
 # --- Discovery tokens as keys of the v3 API ---

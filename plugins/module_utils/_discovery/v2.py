@@ -27,7 +27,7 @@ from .._core.errors import (
     Unreachable,
 )
 from .._machine.waiting import call_with_timeout
-from .registry import PREFIX, DiscoveryService, ObservedToken, describe, parse_registration, with_registrations
+from .tokens import PREFIX, DiscoveryService, ObservedToken, describe, parse_registration, with_registrations
 
 # --- HTTP requests to discovery services ---
 

@@ -19,7 +19,7 @@ from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
 from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
 from .._deployment.host_tool.launcher import read_options
-from .._rollout.absence import change_drain_state
+from .._rollout.drain import change_drain_state
 from .._rollout.local import build_context, run_locked
 from .commands import run_command
 

@@ -195,5 +195,5 @@ def _quote(path: str) -> str:
 
 
 def digest(files: t.Mapping[str, str]) -> str:
-    """Return the SHA-256 digest of the files from ``render_schedule_files``, or an empty string if there are no files."""
+    """Return the SHA-256 digest of the files from ``render_schedule_files``, or an empty string without files."""
     return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest() if files else ""

@@ -206,7 +206,8 @@ class GoBuilder:
         if upstream_arch(self.machine) not in TOOLCHAIN_HASHES:
             problem = f"Go {installed.version} is too old" if installed else "Go is not installed"
             raise ReleaseError(
-                f"{problem}, and none can be downloaded for linux-{upstream_arch(self.machine)}; install Go 1.21 or newer"
+                f"{problem}, and none can be downloaded for linux-{upstream_arch(self.machine)}; "
+                "install Go 1.21 or newer"
             )
         try:
             return _Go(self._fetch_toolchain(proxies, workdir), TOOLCHAIN)

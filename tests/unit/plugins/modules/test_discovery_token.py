@@ -143,7 +143,7 @@ def test_what_makes_no_sense(call: Call, monkeypatch: pytest.MonkeyPatch) -> Non
     ):
         assert reported in call(**options)["msg"]
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Set size to 1 or more.",
         lambda: call(size=0),
         lambda: call(size=1),

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols i
     environment,
     open_discovery_service,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import ObservedToken
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
 from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
 
 

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import Registration, make, observe, remove
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import Registration, make, observe, remove
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
     PublicDiscoveryService,
     V2DiscoveryService,
@@ -241,7 +241,7 @@ def test_remedies_of_the_v2_api() -> None:
         lambda: observe(registry, f"{ROOT}/{TOKEN}"),
     )
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Set token to a single token, not to the directory that contains the tokens.",
         lambda: remove(registry, ROOT),
         lambda: remove(registry, f"{ROOT}/{TOKEN}"),
@@ -281,7 +281,7 @@ def test_remedies_of_a_service() -> None:
     )
     http.values[f"{SERVICE}/{3:032}/a1"] = "n1=http://a:1"
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Run again to create another token.",
         lambda: make(service, "", 3),
         lambda: make(service, "", 3),

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols import V3DiscoveryService
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.registry import (
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import (
     Registration,
     TokenChange,
     facts,
@@ -68,7 +68,7 @@ def test_v3_from_nothing(cluster: FakeCluster, v3: V3DiscoveryService) -> None:
         make(v3, TOKEN, 3)
     assert refused.value.details == facts(found)
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Use another token, or omit the token to create a new one.",
         lambda: make(v3, TOKEN, 3),
         lambda: make(v3, "another", 3),
@@ -170,7 +170,7 @@ def test_others_at_the_same_token(cluster: FakeCluster) -> None:
     assert (made.changed, observe(V3DiscoveryService([cluster.client("n1")]), TOKEN).size) == (True, 3)
     forever = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 99)
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Use another token.",
         lambda: make(V3DiscoveryService([Client(forever)]), TOKEN, 4),
         lambda: make(V3DiscoveryService([Client(forever)]), "another", 4),
@@ -201,7 +201,7 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) 
         observe(v3, TOKEN)
 
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Start the discovery service, or correct endpoints.",
         lambda: observe(v3, TOKEN),
         lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
@@ -223,7 +223,7 @@ def test_what_a_user_needs(cluster: FakeCluster) -> None:
             return super().call(rpc, request, timeout=timeout)
 
     tried(
-        "module_utils/_discovery/registry.py",
+        "module_utils/_discovery/tokens.py",
         "Grant the user's role readwrite on the prefix /_etcd/registry/.",
         lambda: observe(V3DiscoveryService([Client(Limited(b"/app/"))]), TOKEN),
         lambda: observe(V3DiscoveryService([Client(Limited(b"/_etcd/registry/"))]), TOKEN),

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Unadoption
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,

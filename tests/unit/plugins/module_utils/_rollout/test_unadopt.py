@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.handover import Unadoption
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
@@ -160,7 +160,7 @@ def test_a_former_unit_that_fails_after_a_killed_run(adopted: Host, monkeypatch:
         return_it(adopted)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "To run it as before, run the playbook quorum.etcd.site. Correct the previous unit or its files. Certificates "
         "or "
         "addresses may have changed since.",
@@ -182,7 +182,7 @@ def test_an_upgraded_cluster_does_not_return(adopted: Host) -> None:
         return_it(adopted)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "Downgrade the cluster to 3.6 first, one minor version at a time.",
         lambda: return_it(adopted),
         downgrade,
@@ -201,7 +201,7 @@ def test_a_former_unit_that_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch
         return_it(adopted)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "Correct the previous unit or its files. Certificates or addresses may have changed since.",
         lambda: return_it(adopted),
         correct,
@@ -218,7 +218,7 @@ def test_a_server_of_the_collection_has_no_former_unit(formed: Host) -> None:
         return_it(formed)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "If this member joined after the others were adopted, remove it first. Otherwise, there is no unit to return "
         "it to.",
         lambda: return_it(formed),
@@ -240,7 +240,7 @@ def test_a_former_unit_that_others_could_not_reach(adopted: Host) -> None:
         return_it(adopted)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "Restore the previous TLS mode: set etcd_tls to optional, then to false, and run the playbook quorum.etcd.site "
         "after each.",
         lambda: return_it(adopted),
@@ -260,7 +260,7 @@ def test_a_former_unit_with_tls(formed: Host, monkeypatch: pytest.MonkeyPatch) -
         return_it(formed)
 
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "Restore the previous TLS mode: set etcd_tls to optional, then to true, and run the playbook quorum.etcd.site "
         "after each.",
         lambda: turn("http"),
@@ -275,7 +275,7 @@ def test_a_former_unit_with_certificates_of_an_authority_that_was_replaced(adopt
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
     tried(
-        "module_utils/_rollout/handover.py",
+        "module_utils/_rollout/unadopt.py",
         "Replace the certificate files of the previous unit with certificates from the current CA.",
         Unadoption(context).run,
         lambda: return_it(adopted),

@@ -24,8 +24,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
     Supervisor,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout import absence as _absence
-from ansible_collections.quorum.etcd.plugins.module_utils._rollout.absence import Drain
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import drain as _absence
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.drain import Drain
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
@@ -232,7 +232,7 @@ def test_a_machine_that_has_not_rebooted(machine: Machine) -> None:
         machine.absence().end("one")
 
     tried(
-        "module_utils/_rollout/absence.py",
+        "module_utils/_rollout/drain.py",
         "Reboot it, and run again.",
         lambda: machine.absence().end("one"),
         reboot,
@@ -251,7 +251,7 @@ def test_it_does_not_become_healthy(machine: Machine) -> None:
         machine.absence().end("one")
 
     tried(
-        "module_utils/_rollout/absence.py",
+        "module_utils/_rollout/drain.py",
         "Fix the cause, then run quorum.etcd.site.",
         lambda: machine.absence(start_timeout=5.0).end("one"),
         run_site,
@@ -277,7 +277,7 @@ def test_its_data_is_missing_after_the_reboot(machine: Machine, state: str) -> N
         machine.absence().end("one")
 
     tried(
-        "module_utils/_rollout/absence.py",
+        "module_utils/_rollout/drain.py",
         "Mount its disk if that is missing. Then run quorum.etcd.site: it starts the member, or says how to "
         "replace it.",
         lambda: machine.absence().end("one"),
@@ -341,7 +341,7 @@ def test_a_server_that_another_tool_would_start_again(machine: Machine) -> None:
         machine.absence().begin()
 
     tried(
-        "module_utils/_rollout/absence.py",
+        "module_utils/_rollout/drain.py",
         "Adopt the member first: run quorum.etcd.site.",
         machine.absence().begin,
         adopt,

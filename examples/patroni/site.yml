@@ -118,9 +118,12 @@
         state: started
         enabled: true
         daemon_reload: true
+      register: patroni_start
 
   handlers:
     - name: Reload Patroni
       ansible.builtin.service:
         name: patroni
         state: reloaded
+      # A Patroni that is still starting would exit on the signal.
+      when: not patroni_start.changed

@@ -12,7 +12,7 @@ import dataclasses
 import os
 import typing as t
 
-from .._core.address import http_parts, is_loopback
+from .._core.address import http_parts, is_host_name, is_loopback, url_host
 from .._core.clients import ObservedClient, ObservedClients
 from .._core.errors import ServiceError
 from .._core.model import Member, ObservedProcess, RunCommand
@@ -60,6 +60,8 @@ def observe_clients(
     ports |= _list_ports(url for member in members for url in member.client_urls)
     server_links = set(_process.open_files(process.pid, root=root))
     found = match_sockets(read_all_sockets(ports, root=root), namespace, server_links, server_ports, ports)
+    has_own_network = namespace != read_network_namespace(os.getpid(), root=root)
+    found = select_own_cluster(found, members, has_own_network=has_own_network)
 
     local_clients = [client for _server, client in found.accepted if client is not None]
     local_sockets = [*local_clients, *found.outgoing, *found.acceptors.values()]
@@ -68,7 +70,6 @@ def observe_clients(
     own_units = [service + suffix for suffix in _OWN_UNIT_SUFFIXES]
     own_links |= {link for link, owner in owners.items() if owner.unit in own_units}
     names = _name_containers({owner.container_id for owner in owners.values()} - {""}, run)
-    has_own_network = namespace != read_network_namespace(os.getpid(), root=root)
     return summarize(found, owners, own_links, names, has_own_network=has_own_network)
 
 
@@ -100,6 +101,19 @@ def match_sockets(
     by_ends = {(socket.remote, socket.local): socket for sockets in sockets_by_namespace.values() for socket in sockets}
     acceptors = {socket: by_ends[socket[:2]] for socket in outgoing if socket[:2] in by_ends}
     return Connections(accepted, outgoing, acceptors)
+
+
+def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_own_network: bool) -> Connections:
+    """Drop the outgoing sockets that lead to other clusters.
+
+    A member that advertises a host name may have any address. A server in a container's network may be behind any
+    port of this machine.
+    """
+    hosts = {url_host(url) for member in members for url in member.client_urls}
+    has_names = any(is_host_name(host) and not is_loopback(host) for host in hosts)
+    acceptors = found.acceptors if has_own_network else {}
+    outgoing = [socket for socket in found.outgoing if has_names or socket.remote[0] in hosts or socket in acceptors]
+    return Connections(found.accepted, outgoing, acceptors)
 
 
 def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:

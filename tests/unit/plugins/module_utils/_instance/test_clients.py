@@ -13,11 +13,12 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedProcess
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.clients import (
     MAX_LISTED,
     match_sockets,
     observe_clients,
+    select_own_cluster,
     summarize,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.connections import Socket, SocketOwner
@@ -66,6 +67,8 @@ def test_the_clients_of_an_unreadable_process_are_unknown() -> None:
 def observe(sockets: dict[str, list[Socket]], *, has_own_network: bool = False) -> ObservedClients:
     """Summarize the sockets of a machine whose server is in the namespace ``server``."""
     found = match_sockets(sockets, "server", {"etcd"}, {2379}, {2379, 32769})
+    other_member = Member("2", "etcd2", (), ("http://10.0.0.2:2379",))
+    found = select_own_cluster(found, [other_member], has_own_network=has_own_network)
     owners = {"shop": SocketOwner(7, "python3", "docker.service", "a" * 64)}
     owners.update(dict.fromkeys(("proxy in", "proxy out"), SocketOwner(8, "docker-proxy", "docker.service", "")))
     return summarize(found, owners, {"backup"}, {"a" * 64: "shop"}, has_own_network=has_own_network)
@@ -97,6 +100,10 @@ def test_the_client_behind_dockers_port_forwarder_is_named() -> None:
 def test_loopback_connections_of_other_namespaces_do_not_count() -> None:
     sockets = {"server": [], "shop": [Socket(("127.0.0.1", 40000), ("127.0.0.1", 2379), "shop")]}
     assert observe(sockets) == ObservedClients()
+
+
+def test_connections_to_other_clusters_do_not_count() -> None:
+    assert observe({"server": [Socket(("10.0.0.1", 1), ("10.7.0.2", 2379), "shop")]}) == ObservedClients()
 
 
 def test_connections_to_other_members_are_outgoing() -> None:

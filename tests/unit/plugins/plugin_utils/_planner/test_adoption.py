@@ -148,9 +148,13 @@ def test_what_ends_with_the_former_unit_is_named() -> None:
         "ExecStopPost: /bin/announce → is no longer run",
         "StandardError: append:/var/log/kv.log → the journal; nothing more is written to this file",
         "Nice: -5 → (none)",
-        "network: web → can only reach it at the address of the host",
+        "network: web → cannot reach it any more, because it only listens on the loopback address of the host",
         "proxy: http://web:3128 → members reach each other directly",
     ]
+    scene.set_desired(1, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.1:2379"})
+    assert "network: web → can only reach it at the address of the host" in map(
+        str, step_of(scene.plan(), "etcd1").changes
+    )
 
 
 @pytest.mark.parametrize("path", ["/var/lib/docker/volumes/kv/_data", "/root/kv"])

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.tests.system.applications import (
     start_watcher,
     wait_for_units,
 )
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually, ssh_options
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Run, eventually, lab, ssh_options
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples" / "patroni"
 JWT = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
@@ -121,19 +121,20 @@ class Applications:
 
 
 @pytest.fixture(scope="module", params=["latest", "trixie"], ids=["Debian 12", "Debian 13"])
-def applications(make_cluster: MakeCluster, request: pytest.FixtureRequest) -> Applications:
+def applications(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> t.Iterator[Applications]:
     example = yaml.safe_load((EXAMPLE / "inventory.yml").read_text())
     variables = {**example["all"]["vars"], **example["etcd"]["vars"], "etcd_version": "3.5.35", "etcd_tls": True}
     variables["etcd_users"]["app"] = APPLICATION_USER
-    made = make_cluster(rolled_out=False, suite=request.param, **variables)
-    made.inventory["postgresql"] = {"hosts": {host: {} for host in made.members}}
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
-    for host in made.hosts.values():
-        host.write("/etc/ssl/etcd/key.pem", key)
-        host.run("openssl rsa -in /etc/ssl/etcd/key.pem -pubout -out /etc/ssl/etcd/key.pub")
-    started = Applications(made)
-    started.start()
-    return started
+    with lab(["etcd1", "etcd2", "etcd3"], request.param) as hosts:
+        cluster = Cluster(hosts, len(hosts), tmp_path_factory.mktemp("patroni"), variables)
+        cluster.inventory["postgresql"] = {"hosts": {host: {} for host in hosts}}
+        for host in hosts.values():
+            host.write("/etc/ssl/etcd/key.pem", key)
+            host.run("openssl rsa -in /etc/ssl/etcd/key.pem -pubout -out /etc/ssl/etcd/key.pub")
+        started = Applications(cluster)
+        started.start()
+        yield started
 
 
 def test_an_adoption_that_moves_the_data(applications: Applications) -> None:

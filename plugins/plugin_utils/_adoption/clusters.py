@@ -35,8 +35,9 @@ def find_clusters(
     Hosts without an etcd member are left out.
 
     :param absent: for each host that was not observed, the reason, as words that follow the host's name.
-    :raises PlanRefused: there is no cluster, or a member is down, is a learner but not a standby member, cannot be
-        read, or has no host in the inventory.
+    :raises PlanRefused: there is no cluster, a server cannot be adopted as it runs, members share a name or cannot
+        reach each other's client ports, or a member is down, is a learner but not a standby member, cannot be read, or
+        has no host in the inventory.
     """
     left_out = {server.host: why_left_out(server) for server in servers}
     servers = [server for server in servers if not left_out[server.host]]
@@ -105,7 +106,12 @@ def why_left_out(server: ObservedServer) -> str:
 
 
 def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None:
-    """Add a refusal if the host's server cannot be adopted in its current state. A host without etcd passes."""
+    """Add a refusal if the host's server cannot be adopted in its current state. A host without etcd passes.
+
+    A refusal is added if the host was not observed as root, the supervisor has a problem, several servers run and none
+    was selected, the server has no unit, the service fails to start, or there is data but no running server.
+    ``_refuse_unadoptable_server`` checks a running server.
+    """
     host, observed = server.host, server.observed
     service, local = observed.service, observed.local
     keeper = observed.process.keeper if observed.process is not None else service.keeper
@@ -141,8 +147,14 @@ def _refuse(host: str, reason: str, remedy: str, refusals: Refusals) -> None:
 def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refusals) -> None:
     """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem.
 
-    Examples are a learner, an unhealthy server, an unsupported version, and a configuration that the role cannot
-    reproduce.
+    The problems are, in this order:
+
+    * The server is a learner but not a standby member.
+    * It listens only on Unix sockets, or restricts clients with ``allowed-cn``.
+    * It is unhealthy, returns no member list, or has an unsupported version.
+    * Its data directory is gone, is private to a ``DynamicUser``, or belongs to a user who does not exist.
+    * Its name has a comma, an equals sign or a space.
+    * A drop-in would override the collection's unit.
     """
     local, settings = observed.local, observed.running
     name = settings.get("ETCD_NAME", "")
@@ -211,7 +223,7 @@ def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusa
 def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
     """Add a refusal that explains why a running server returns no member list.
 
-    The server may be healthy, and only reject this client.
+    The host lacks the gRPC library, the server rejects this client's certificate or login, or the server is unhealthy.
     """
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
@@ -236,7 +248,10 @@ def _refuse_shared_names(hosts: t.Sequence[ObservedServer], refusals: Refusals) 
 
 
 def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refusals) -> None:
-    """Refuse voters whose client ports the other machines cannot reach. The quorum gate needs these ports."""
+    """Add a refusal for each voter that accepts clients only on loopback, although its peer URL is not on loopback.
+
+    The quorum gate on the other machines needs the client port. Add nothing if all voters are on one machine.
+    """
     voters = [server for server in hosts if not server.member.is_learner]
     if len({server.observed.system.addresses for server in voters}) < 2:
         return
@@ -266,6 +281,10 @@ def _refuse_members_without_host(
     refusals: Refusals,
 ) -> None:
     """Add a refusal for each listed member of a cluster that none of its hosts runs.
+
+    The refusal says that the member may be another server on one of the hosts, is down on its host, or has no host in
+    the inventory. Members whose host is already refused are skipped, and so are learners that run on an observed host.
+    In a single data center, any other learner is also refused for being a learner.
 
     :param hosts: the servers of the cluster.
     :param servers: the servers of all hosts, which help to explain where the member is.

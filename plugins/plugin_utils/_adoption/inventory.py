@@ -63,7 +63,11 @@ def split_shared_variables(
 
 
 def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
-    """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none."""
+    """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none.
+
+    Dictionaries are compared key by key. With a single host, ``ansible_host``, ``etcd_name`` and ``etcd_address`` are
+    never shared, and URL settings still become templates. Differing values that contain braces are never shared.
+    """
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
         settings = t.cast("t.Mapping[str, Variables]", values)
@@ -161,6 +165,9 @@ def describe(
 ) -> tuple[ClusterGroup, ...]:
     """Return an inventory group for each cluster, with the variables that describe its servers.
 
+    A single cluster gets the group ``etcd``. If its service is a further instance on its hosts, the cluster is named
+    after the service. Several clusters each get a group and an ``etcd_cluster_name`` of the same name.
+
     :param groups: the hosts of each group in the current inventory, whose names are reused if possible.
     :param user: the etcd user with which the servers were observed, if they require a login.
     """
@@ -210,7 +217,11 @@ def _names_of_clusters(
 
 
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
-    """Return all role variables of one host of a cluster."""
+    """Return all role variables of one host of a cluster.
+
+    The result includes the host's data center and ``etcd_connect_*`` variables. A standby member is described with the
+    settings that it needs after a switchover.
+    """
     observed, member = server.observed, server.member
     datacenter = standby_datacenter(observed) or name_primary_datacenter(other.observed for other in cluster)
     voter = next((other for other in cluster if not standby_datacenter(other.observed)), None)
@@ -223,6 +234,10 @@ def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]
 
 def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
     """Build the inventory group for one cluster, omitting defaults and moving shared values into group variables.
+
+    The group also gets the connection variables and remarks, ``etcd_auth_user`` for a user other than root, and
+    ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts would override is set on
+    each host.
 
     :param first: group variables that are written first and take precedence, such as the cluster's name.
     :param user: the etcd user with which the servers were observed.
@@ -273,7 +288,11 @@ def _without_defaults(server: ObservedServer, described: Variables, overridden: 
 
 
 def _template_variables(hosts: t.Sequence[ObservedServer]) -> Expressions:
-    """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host."""
+    """Return the Ansible variables, such as ``inventory_hostname``, that templates may use, with values by host.
+
+    ``inventory_hostname_short`` is included if a host's name has a domain, and ``ansible_host`` if all hosts have that
+    variable.
+    """
     words = {"inventory_hostname": {server.host: server.host for server in hosts}}
     if any("." in server.host and parse_ip(server.host) is None for server in hosts):
         words["inventory_hostname_short"] = {server.host: server.host.partition(".")[0] for server in hosts}
@@ -337,7 +356,10 @@ _MAX_LINE_COLUMNS = 110
 
 
 def inventory_text(groups: t.Sequence[ClusterGroup]) -> str:
-    """Render the groups as a complete YAML inventory file."""
+    """Render the groups as a complete YAML inventory file.
+
+    A single group is written as ``etcd``, and several groups are written as the children of ``etcd``.
+    """
     lines = [f"{GROUP}:"]
     if len(groups) == 1:
         lines += _group_lines(groups[0], "  ")

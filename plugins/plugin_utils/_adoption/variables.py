@@ -53,6 +53,10 @@ def server_variables(
 ) -> Variables:
     """Return all role variables that describe a healthy server, in the order in which they go into the inventory.
 
+    ``etcd_settings`` has the settings that differ from what the role derives. Values that cannot be kept are corrected:
+    unreachable advertised addresses are replaced, and data, WAL and log files that must move get new paths.
+
+    :param datacenter: the value for ``etcd_datacenter``.
     :param settings_from: the environment to describe instead of the server's current environment.
     """
     environment = dict(settings_from or observed.running)
@@ -166,7 +170,7 @@ def _find_client_address(environment: t.Mapping[str, str], member_address: str) 
 
 
 def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
-    """Return comma-separated client URLs in which each host that clients cannot reach is replaced by ``address``.
+    """Return comma-separated client URLs, without duplicates, with each unreachable host replaced by ``address``.
 
     :param alone: whether the cluster has a single member, which allows loopback addresses.
     """
@@ -208,7 +212,11 @@ def _service_group(directory: ObservedPath) -> str:
 
 
 def _usually_unset_variables(observed: ObservedHost) -> Variables:
-    """Return the variables that normally keep their defaults, and are only written if another file overrides them."""
+    """Return the variables that normally keep their defaults, and are only written if another file overrides them.
+
+    These are the cluster name, the deployment, the configuration directory and ``etcd_tls`` with their defaults, and
+    the observed version.
+    """
     return {
         "etcd_cluster_name": "etcd",
         "etcd_deployment": "systemd",
@@ -225,7 +233,10 @@ def _config_dir(observed: ObservedHost) -> str:
 
 
 def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
-    """Return the host and the port of the first of some comma-separated URLs. ``port`` is the default port."""
+    """Return the host and the port of the first of some comma-separated URLs. ``port`` is the default port.
+
+    The host is an empty string if the URL is malformed.
+    """
     with contextlib.suppress(ValueError):
         parts = urllib.parse.urlsplit(urls.partition(",")[0].strip())
         return parts.hostname or "", parts.port or port
@@ -235,7 +246,8 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
 def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
     """Return the spec and the ``etcd_settings`` that together reproduce a server's environment.
 
-    The spec gets an explicit listen address only if that leaves fewer settings.
+    The spec gets an explicit listen address only if that leaves fewer settings. If the server has the collection's
+    certificates, the spec's ``connections`` are set too.
     """
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
@@ -257,7 +269,11 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
 
 
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
-    """Return the settings whose effective values in the environment differ from what the role derives from the spec."""
+    """Return the settings whose effective values in the environment differ from what the role derives from the spec.
+
+    The values are converted for YAML. Reserved settings, discovery settings, ``data-dir`` and the settings for the
+    collection's certificates are left out.
+    """
     version = Version.parse(spec.version)
     own = role_settings(spec)
     certificates = [name for name in USER_TLS_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []

@@ -55,8 +55,13 @@ class ValidatingAction(Action):
     def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:
         """Validate the role's variables, after gathering the facts that they need.
 
+        The variables are checked against the role's argument spec, and by the role's own check if it has one. The
+        result includes any gathered facts, and warnings about values that end with an INI comment. If gathering facts
+        fails, that failed result is returned.
+
         :param only: limits the validation to these variables and to the variables that they use.
         :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
+        :raises AnsibleError: a variable cannot be evaluated, and no other variable is invalid.
         """
         own = self.variables_of(variables)
         path = f"{variables['role_path']}/meta/argument_specs.yml"
@@ -101,6 +106,8 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
 
     Unlike in Ansible, a list or a dictionary may be given as a string or be empty, and an empty string for a number or
     a boolean counts as unset.
+
+    A message shows a shortened value that cannot be converted, unless the variable is secret.
     """
     unset = {name for name, value in variables.items() if value == "" and spec[name].get("type") in ("int", "bool")}
     variables = {name: value for name, value in variables.items() if name not in unset}

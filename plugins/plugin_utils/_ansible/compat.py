@@ -104,7 +104,10 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
 
 
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
-    """Return the variables that the inventory source sets for a host. ``hostvars`` mixes them with all others."""
+    """Return the variables that the inventory source sets for a host and its groups. Host variables take precedence.
+
+    ``hostvars`` mixes these variables with all others.
+    """
     inventory_host = hostvars._inventory.get_host(host)
     of_groups = {name: value for group in inventory_host.get_groups() for name, value in group.vars.items()}
     return {**of_groups, **inventory_host.vars}
@@ -146,7 +149,7 @@ def enclosing_includes(task: t.Any) -> t.Iterator[t.Any]:
 
 
 def play_strategy(task: t.Any) -> str:
-    """Return the strategy of a task's play, for which there is no special variable."""
+    """Return the strategy of a task's play, or ``linear`` if it has none. There is no special variable for it."""
     return str(getattr(task.play, "strategy", None) or "linear")
 
 
@@ -206,7 +209,8 @@ def prints_for_people() -> bool:
 def read_pipelining(connection: t.Any, variables: t.Mapping[str, t.Any]) -> bool | None:
     """Return whether the user has turned pipelining on or off, or ``None`` if it is left to the default.
 
-    Before 2.18, Ansible copies the default into the task's variables. The variable ``vars`` predates that copy.
+    The result is ``False`` for a connection without that option. Before 2.18, Ansible copies the default into the
+    task's variables. The variable ``vars`` predates that copy.
     """
     if CORE < (2, 18):
         variables = variables.get("vars", variables)
@@ -280,7 +284,10 @@ class RemoteFiles:
             self.run(f"rm -rf {shlex.quote(directory)}")
 
     def run(self, command: str) -> str:
-        """Run a shell command as the connecting user, and return its standard output."""
+        """Run a shell command as the connecting user, and return its standard output.
+
+        The exit status is ignored.
+        """
         return str(self._action._low_level_execute_command(command, sudoable=False)["stdout"])
 
     def upload(self, path: str, directory: str) -> str:

@@ -105,6 +105,10 @@ def play_hosts(
     acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
 
     def play_host(known: KnownHost) -> PlayHost:
+        """Return a host with its observation from the current batch, or else with the reason why it is absent.
+
+        An absent host was excluded from the run, is in another batch, is unreachable, or has failed.
+        """
         record = records[known.host]
         has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
         # Observations of earlier batches are out of date.
@@ -165,7 +169,13 @@ def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRec
 def _identify(
     records: t.Mapping[str, _HostRecord], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None
 ) -> tuple[KnownHost, ...]:
-    """Return the result of ``known_hosts`` for records that were already read."""
+    """Return the cluster and the member name of each host in ``records``, in that order.
+
+    A host on which the role does not run is left out, unless etcd lists its member. ``known_hosts`` describes the
+    parameters.
+
+    :raises InvalidInput: the name of a host's cluster cannot be evaluated.
+    """
     variables_of = variables_of or variables["hostvars"].__getitem__
     running = set(map(str, variables.get("ansible_play_hosts", ())))
     batch = running.intersection(map(str, variables.get("ansible_play_batch", running)))
@@ -193,6 +203,8 @@ def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
 
 def _known_host(host: str, record: _HostRecord, variables_of: VariablesOf) -> KnownHost:
     """Identify a host by its spec, or by its inventory variables if it was not observed.
+
+    For an observed host, ``machine`` consists of its hostname and all its addresses.
 
     :raises InvalidInput: the name of the cluster cannot be evaluated, for example because facts are missing.
     """

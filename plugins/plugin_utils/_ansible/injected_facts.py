@@ -26,6 +26,8 @@ _PRIVATE_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 def refuse_injected_facts(task: t.Any, variables: t.Mapping[str, t.Any]) -> None:
     """Verify that no variable of the roles has its value from a fact. Outside the roles, there is nothing to verify.
 
+    A fact that ``set_fact`` has set in this run is allowed.
+
     :raises Refused: a fact has replaced a variable.
     """
     if not str(variables.get("ansible_role_name")).startswith("quorum.etcd."):

@@ -44,10 +44,14 @@ def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str
 
 
 def _resolve(hosts_by_name: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the hosts by their resolved addresses, as far as the resolver answers in time."""
+    """Resolve host names in parallel threads for at most two seconds, and return the inventory hosts by address.
+
+    Names that fail to resolve, or do not resolve in time, are left out.
+    """
     pending, resolved = list(hosts_by_name), {}
 
     def resolve_pending() -> None:
+        """Take names from ``pending`` until it is empty, and add their addresses to ``resolved``. Ignore failures."""
         with contextlib.suppress(IndexError):
             while name := pending.pop():
                 with contextlib.suppress(OSError, UnicodeError):

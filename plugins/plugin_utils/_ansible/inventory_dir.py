@@ -69,7 +69,7 @@ def ignore_snapshots_in_git(directory: str) -> None:
 
 
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
-    """Write ``.gitignore`` in a backup directory and its numbered siblings, wherever snapshots already exist.
+    """Add the snapshot patterns to ``.gitignore`` in a backup directory and its siblings, wherever snapshots exist.
 
     An earlier version may have copied snapshots there without that file. Write errors are ignored.
     """
@@ -105,6 +105,8 @@ def move_out_of_inventory(
 
     A path that the user has configured is never moved, and only causes a warning. Nothing is moved in check mode.
 
+    A failed move causes a warning too.
+
     :param paths: the paths that the collection writes to, each with the name of its variable.
     :param sources: the inventory sources.
     :returns: notes about the moved directories, and warnings about paths that Ansible still parses.
@@ -130,7 +132,10 @@ def move_out_of_inventory(
 
 
 def is_parsed_as_inventory(path: str, sources: t.Iterable[str]) -> bool:
-    """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``."""
+    """Return whether Ansible parses a path as an inventory, because it is inside a directory among ``sources``.
+
+    The result is false if the path has a component that Ansible ignores there, such as a hidden name.
+    """
     for source in map(os.path.abspath, filter(os.path.isdir, sources)):
         below = os.path.relpath(os.path.abspath(path), source).split(os.sep)
         if below[0] not in (os.pardir, os.curdir) and not any(map(is_ignored_in_inventory, below)):

@@ -17,7 +17,11 @@ from .compat import prints_for_people
 
 
 def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[str] = ()) -> str:
-    """Build the ``ansible-playbook`` command line for a playbook, with this run's inventories and optional limit."""
+    """Build the ``ansible-playbook`` command line for a playbook, with this run's inventories and optional limit.
+
+    The command also sets ``etcd_inventory_group`` if that differs from the default. Inventory paths are relative, and
+    sources that are not files or directories are omitted.
+    """
     sources = variables.get("ansible_inventory_sources") or ()
     inventories = [os.path.relpath(path) for path in sources if os.path.exists(path)]
     group = str(variables.get("etcd_inventory_group") or "etcd")
@@ -35,7 +39,7 @@ def command(playbook: str, variables: t.Mapping[str, t.Any], limit: t.Sequence[s
 def show(text: str, *, secret: bool = False) -> None:
     """Print text on the controller, unless the stdout callback produces machine-readable output such as JSON.
 
-    Only Ansible's default callback and its subclasses count as human-readable.
+    Unprintable characters are escaped. Only Ansible's default callback and its subclasses count as human-readable.
 
     :param secret: whether to keep the text out of Ansible's log file.
     """

@@ -47,14 +47,22 @@ Result = t.Dict[str, t.Any]
 
 @functools.lru_cache(maxsize=None)
 def allowed_keys(module: str) -> frozenset[str]:
-    """Return the keys that a module of this collection may return."""
+    """Return the keys that a module of this collection may return.
+
+    These are the keys in the module's ``RETURN``, Ansible's common keys and ``DETAIL_KEYS``, and the file attributes if
+    the module returns ``dest``.
+    """
     found = _RETURN.search((_MODULES / f"{module}.py").read_text(encoding="utf-8"))
     documented = frozenset(_TOP_LEVEL_KEY.findall(found[1] if found else ""))
     return documented | _COMMON_KEYS | DETAIL_KEYS | (_FILE_KEYS if "dest" in documented else frozenset())
 
 
 def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
-    """Return only the documented keys of a module's result, with a warning added if other keys were dropped."""
+    """Return only the documented keys of a module's result, with a warning added if other keys were dropped.
+
+    The only fact that is kept is the discovered Python interpreter. Control characters in messages are escaped, and
+    ``needs`` is reduced to a release and a valid version.
+    """
     result = _filter_keys(answer, allowed_keys(module), lambda name: name == _INTERPRETER_FACT)
     if "needs" in result:
         result["needs"] = _needed_release(result["needs"])
@@ -62,14 +70,19 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
 
 
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:
-    """Return the result of the module ``setup`` without the facts that could override variables."""
+    """Return the result of the module ``setup`` without the facts that could override variables.
+
+    Keys that are not common to all modules are dropped too, and a warning names everything that was dropped. Control
+    characters in messages are escaped.
+    """
     return _filter_keys(answer, _COMMON_KEYS, lambda name: bool(_SETUP_FACT.match(name)))
 
 
 def _filter_keys(answer: t.Mapping[str, t.Any], keys: t.Container[str], is_fact: t.Callable[[str], bool]) -> Result:
     """Return a copy of a module's result with only the allowed ``keys``, and the facts that ``is_fact`` accepts.
 
-    A warning names everything that was dropped. Control characters in ``msg``, ``warnings`` and ``diff`` are escaped.
+    Ansible's internal ``_ansible_*`` keys are kept too. A warning names everything that was dropped. Control characters
+    in ``msg``, ``warnings`` and ``diff`` are escaped.
     """
     result = {key: value for key, value in answer.items() if key in keys or key.startswith(_INTERNAL_PREFIX)}
     facts = answer.get("ansible_facts")

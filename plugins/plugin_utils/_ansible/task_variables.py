@@ -55,6 +55,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         conditions: t.Sequence[t.Any] = (),
         values: t.Mapping[str, t.Any] | None = None,
     ) -> None:
+        """Store the variables without evaluating them, and copy the templar so that it sees the cached values."""
         self.raw = raw
         self._values = dict(values or {})
         # Give the templar the evaluated values. Otherwise Ansible evaluates a variable again for each template that
@@ -64,6 +65,10 @@ class TaskVariables(t.Mapping[str, t.Any]):
         self._conditions = conditions
 
     def __getitem__(self, name: str) -> t.Any:
+        """Template a variable on its first use, and return the cached value afterwards.
+
+        :raises KeyError: the variable is missing, or evaluates to ``omit``.
+        """
         if name not in self._values:
             evaluated = evaluate_variable(self._templar, name, self.raw)
             self._values.update(evaluated)
@@ -71,6 +76,7 @@ class TaskVariables(t.Mapping[str, t.Any]):
         return self._values[name]
 
     def __iter__(self) -> t.Iterator[str]:
+        """Iterate over the names of all raw variables, including any that evaluate to ``omit``."""
         return iter(self.raw)
 
     def __len__(self) -> int:
@@ -109,7 +115,10 @@ def _depends_on(name: str, variables: t.Mapping[str, t.Any], reasons: t.Abstract
 
 
 def variables_behind(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Yield these names, and the names of the variables that they may use, directly or through other variables."""
+    """Yield these names, and the names of the variables that they may use, directly or through other variables.
+
+    Only names that are in ``variables`` are yielded, once each. ``groups``, ``hostvars`` and ``vars`` are skipped.
+    """
     waiting, seen = list(names), {"groups", "hostvars", "vars"}
     while waiting:
         name = waiting.pop()
@@ -150,7 +159,8 @@ def evaluate_spec_fields(
 ) -> dict[str, t.Any]:
     """Evaluate and parse a host's variables, and return the values keyed by the fields of ``MemberSpec``.
 
-    Secrets are masked, because the values become part of task results.
+    Secrets are masked, because the values become part of task results. Variables that are missing or evaluate to
+    ``omit`` are left out, and invalid values are returned unconverted.
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     :param unset_version: returns the version to use if none is set, given the fields so far. The remaining variables
@@ -169,7 +179,10 @@ def evaluate_spec_fields(
 
 
 def evaluate_variable(templar: Templar, name: str, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Template a variable, and return ``{name: value}``, or an empty dictionary if it evaluates to ``omit``."""
+    """Template a variable, and return ``{name: value}``, or an empty dictionary if it evaluates to ``omit``.
+
+    Nested ``omit`` values are removed, and vaulted strings are decrypted.
+    """
     evaluated: dict[str, t.Any] = templar.template({name: variables[name]})
     # Before ansible-core 2.19, an omitted value is a string.
     return _remove_omitted(variables["omit"], evaluated) if "omit" in variables else evaluated
@@ -213,6 +226,7 @@ def variables_in(task: t.Any, templar: Templar, hostvars: t.Any) -> t.Callable[[
 
     @functools.lru_cache(maxsize=None)
     def variables_of(host: str) -> TaskVariables:
+        """Return the host's cached ``TaskVariables``, with the ``when`` conditions of the task and its includes."""
         return TaskVariables(templar, task_variables(task, hostvars, host), conditions)
 
     return variables_of

@@ -62,6 +62,9 @@ def read_owner(directory: str) -> NamedCluster | None:
 def read_directory(path: str) -> Directory:
     """Read what the files in and around a directory say about its owner.
 
+    The result has the owner in ``cluster.json`` and whether its inventory file still exists, or without a record, the
+    hosts in ``etcdctl.env``. It also says whether the directory is the original or a copy.
+
     :raises InvalidInput: the record is damaged.
     """
     owner = read_owner(path)
@@ -86,8 +89,9 @@ def own_directory(
 ) -> tuple[str, str]:
     """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
 
-    The second value is ``path`` if that directory belongs to another cluster but has this cluster's CA, and is
-    otherwise empty. A ``path`` that is not a default directory is always the cluster's. Nothing is created.
+    The first value is ``path`` or the sibling that belongs to the cluster, or else an unused numbered sibling. With an
+    unused sibling, the second value is ``path`` if that directory has this cluster's CA. Otherwise the second value is
+    empty. A ``path`` that is not a default directory is always the cluster's. Nothing is created.
 
     :param accepts: returns whether the members trust the CA in a directory, and have a certificate from that CA.
     :param restored: the cluster whose snapshot is being restored, if the machines are new.
@@ -164,11 +168,13 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
     """Return the controller directory for copies of a cluster's snapshots, given the configured ``path``.
 
-    If possible, the directory has the same name as the CA directory, such as ``etcd-2``.
+    If possible, the directory has the same name as the CA directory, such as ``etcd-2``. If that directory belongs to
+    another cluster, or only the hosts' reports tie it to this cluster, a sibling is used. Nothing is created.
 
     :param authorities: the cluster's CA directory.
     :param reads: whether the caller only reads copies. Until the cluster has its own directory, its copies are in
         ``path``. If ``path`` belongs to another cluster, only the cluster ID distinguishes the copies.
+    :raises InvalidInput: the owner of the directory is uncertain, and ``reads`` is false.
     """
     own = path
     if is_default(path, cluster) and is_default(authorities, cluster):
@@ -199,7 +205,8 @@ def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
 
-    Do nothing if the user has chosen the directory, or if it is read-only, in which case no cluster can claim it.
+    The IDs and inventory files of the cluster's existing record are kept. Do nothing if the user has chosen the
+    directory, or if it is read-only, in which case no cluster can claim it.
 
     :param complete: whether all members were observed. If not, an existing record is left unchanged.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
@@ -217,7 +224,8 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
 def assign_directory(path: str, cluster: NamedCluster) -> None:
     """Record the cluster as the owner of a default directory, even if the directory has another owner.
 
-    Also delete the cluster's records from sibling directories. Do nothing if ``path`` is not a default directory.
+    A record that already has an ID or an address of the cluster is kept. Also delete the cluster's records from sibling
+    directories. Do nothing if ``path`` is not a default directory, and ignore write errors.
     """
     if not is_default(path, cluster):
         return
@@ -245,7 +253,13 @@ def _locked_for_change(path: str) -> t.Iterator[str]:
 
 
 def claim_copies(path: str, cluster: NamedCluster) -> None:
-    """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory."""
+    """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory.
+
+    The snapshots move with their metadata, and only if ``path`` is a numbered sibling of the default directory.
+    Snapshots with an ID of the default directory's owner stay.
+
+    :raises Refused: another run has claimed the directory for another cluster in the meantime.
+    """
     claim(path, cluster)
     default = os.path.join(os.path.dirname(path), cluster.cluster)
     if not is_default(path, cluster) or path == default:

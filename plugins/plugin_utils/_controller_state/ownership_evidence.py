@@ -33,6 +33,7 @@ class NamedCluster(Identity):
     configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
 
     def __str__(self) -> str:
+        """Describe the cluster for messages by its member names, addresses and inventory files."""
         return f"{', '.join(self.members)} (at {', '.join(self.addresses)}; {', '.join(self.inventories) or 'no file'})"
 
     @property
@@ -135,6 +136,10 @@ def choose_directory(
 ) -> Choice | None:
     """Return the directory that is or may be the cluster's, or ``None`` if the cluster needs a new directory.
 
+    A directory whose ID or CA the hosts report wins, if the inventory supports the report. Next come the directories
+    recorded for a cluster of this name, and last the default directory if it has no record. The result includes the
+    evidence, whose verdict may be ``UNKNOWN``.
+
     :param directories: the cluster's default directory, followed by its siblings.
     :param accepts: tells whether the members accept the CA at a path, and have a certificate from that CA.
     :param is_used: tells whether a run has created CAs at a path.
@@ -144,7 +149,11 @@ def choose_directory(
     most_ties = max(count_ties(cluster, directory) for directory in directories)
 
     def is_credible(directory: Directory) -> bool:
-        """Return whether the inventory supports the hosts' claim to a directory well enough to believe it."""
+        """Return whether the inventory supports the hosts' claim to a directory well enough to believe it.
+
+        No other directory may have more ties to the inventory. If there are no ties and the keys will sign, the members
+        must also accept the directory's CA.
+        """
         # Hosts can report any ID, address or CA file, so they only choose among the directories with the most ties.
         # Without any tie, hosts get a signature only from a CA that has already issued their certificates.
         if count_ties(cluster, directory) < most_ties:
@@ -234,7 +243,8 @@ def _reported_directories(
 ) -> t.Iterator[Choice]:
     """Yield the directories that match what the hosts report, first by cluster ID and then by CA.
 
-    The cluster's name is ignored, because it may have changed.
+    A match by CA does not count if the directory's record shows another owner. The cluster's name is ignored, because
+    it may have changed.
     """
     for directory in directories:
         if compare_with_owner(cluster, directory) is Evidence.SAME_ID:
@@ -268,9 +278,15 @@ def _weigh_recorded(
 def _weigh_unrecorded(
     cluster: NamedCluster, directory: Directory, restored: Identity | None, *, is_used: bool
 ) -> Evidence:
-    """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster."""
+    """Return the evidence about whether a default directory without ``cluster.json`` belongs to the cluster.
+
+    The directory is the cluster's if no run has used it, or if ``etcdctl.env`` has an address from the inventory.
+    Otherwise the addresses that hosts report, the ``restored`` snapshot, and whether the cluster has data decide, in
+    that order.
+    """
 
     def has_endpoint(addresses: t.Iterable[str]) -> bool:
+        """Return whether the host of any of these addresses is an endpoint in the directory's ``etcdctl.env``."""
         return _overlap(directory.endpoint_hosts, map(url_host, addresses))
 
     snapshot_matches = restored is not None and (is_from_version_1_0(restored) or has_endpoint(restored.addresses))
@@ -293,8 +309,10 @@ def _rank(cluster: NamedCluster, choice: Choice) -> tuple[bool, bool]:
 
 
 def _first_that_applies(rules: t.Iterable[tuple[Evidence, bool]], *, otherwise: Evidence) -> Evidence:
+    """Return the evidence of the first rule whose condition is true, or else ``otherwise``."""
     return next((evidence for evidence, applies in rules if applies), otherwise)
 
 
 def _overlap(first: t.Iterable[str], second: t.Iterable[str]) -> bool:
+    """Return whether both collections have an item in common."""
     return not set(first).isdisjoint(second)

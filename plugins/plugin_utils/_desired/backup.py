@@ -31,7 +31,10 @@ _RESTIC_REQUIRED_VARIABLES = (
 
 
 def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in a host's ``etcd_backup_*`` variables."""
+    """Yield the errors in a host's ``etcd_backup_*`` variables.
+
+    This covers the schedule, restic's repository and password, and a schedule with a Procfile, which has no timers.
+    """
     schedule_errors = check_schedule(spec.backup_every, spec.backup_log_every, spec.backup_keep, spec.backup_dir)
     for error in (*schedule_errors, *check_repository(spec.backup_restic)):
         yield dataclasses.replace(error, subject=f"etcd_backup_{error.subject}")
@@ -66,8 +69,11 @@ def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, Observe
 def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.Iterator[ValidationError]:
     """Yield the errors in a backup schedule: its intervals, its retention and its directory.
 
-    The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``. An empty ``every`` means that no
-    backups are scheduled, so the other values may be empty too.
+    The directory must be absolute, and all durations must parse. Checking stops at the first malformed duration. If
+    ``every`` is set, it must also fit a systemd timer, ``keep`` and the directory must be set, and the directory must
+    not be in ``/tmp`` or ``/var/tmp``. Without ``every``, the directory may also start with ``~`` or ``$``.
+
+    The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
     """
     # Modules expand a leading ~ or $VARIABLE, but the unit of a scheduled backup does not.
     if directory and not directory.startswith(("/",) if every else ("/", "~", "$")):
@@ -119,7 +125,11 @@ def _schedule_offset_seconds(cluster: str, every: int) -> int:
 
 
 def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Build the ``options`` argument of ``render_schedule_files`` from the fields of a host's ``MemberSpec``."""
+    """Build the ``options`` argument of ``render_schedule_files`` from the fields of a host's ``MemberSpec``.
+
+    The result has ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
+    ``metrics``. A missing field becomes an empty string.
+    """
     names = {"directory": "backup_dir", "metrics": "backup_metrics_dir"}
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
@@ -136,6 +146,9 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
 
     The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
     host tool that the units run is not included.
+
+    The timer is delayed by an offset that depends on the cluster's name. The units are sandboxed, and have a private
+    ``/tmp`` unless the server's files are there. Environment variables without a value are omitted.
 
     :param options: ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
         ``metrics``. For an unmanaged server, ``server`` has its ``data_dir``, ``wal_dir``, ``programs`` and
@@ -174,7 +187,11 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, str], *, private_tmp: bool) -> str:
-    """Render the directives that confine both backup units. restic needs a wider sandbox."""
+    """Render the systemd directives that confine both backup units, with a wider sandbox if restic is used.
+
+    The backup, metrics and ``programs`` directories are writable. So are ``/tmp`` and ``/var/tmp`` without
+    ``private_tmp``, and the parent of a local restic repository below ``/usr`` or ``/etc``.
+    """
     writable = [config["directory"], config["metrics"], f"{config['config_dir']}/programs"]
     writable += [] if private_tmp else ["/tmp", "/var/tmp"]  # noqa: S108
     # A local repository may be below /usr or /etc. The first backup creates it, so its parent must be writable.

@@ -34,7 +34,11 @@ def datacenter_names(specs: Specs) -> tuple[str, ...]:
 
 
 def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
-    """Yield the errors in ``etcd_datacenter`` of the members of one cluster."""
+    """Yield the errors in ``etcd_datacenter`` of the members of one cluster.
+
+    The variable must be set on all hosts or on no host, and may name at most two data centers. It needs etcd 3.6 or
+    newer, and two data centers need a static bootstrap.
+    """
     names = datacenter_names(specs)
     unset = [spec.host for spec in specs if not spec.datacenter]
     if names and unset:

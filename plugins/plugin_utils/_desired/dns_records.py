@@ -31,6 +31,9 @@ _OBSERVED = "__etcd_observed"
 def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.
 
+    An entry has ``domain``, ``service_name``, ``servers``, and the flags ``tls`` and ``client_tls``, which say whether
+    the peer and client records are for https.
+
     :param hosts: the name and the variables of each inventory host. Hosts that do not bootstrap by DNS are skipped.
     :raises InvalidInput: variables are invalid. The message lists all errors.
     """
@@ -59,8 +62,9 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
 def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """Return whether the SRV records for peers (``tls``) and for clients (``client_tls``) are for https.
 
-    If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
-    tries both, and fails at https if it has no certificate.
+    The scheme that most observed servers use decides. With a tie or without servers, the URLs in ``etcd_settings``
+    decide, or else ``etcd_tls``. If TLS is optional for clients, the client records are for http only. A client that
+    finds both kinds of records tries both, and fails at https if it has no certificate.
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
@@ -98,6 +102,7 @@ def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, des
 
 
 def _schemes(urls: t.Iterable[str]) -> set[str]:
+    """Return the distinct schemes of the URLs, such as ``https``."""
     return {url.strip().partition(":")[0] for url in urls}
 
 
@@ -114,7 +119,9 @@ def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
 def _read_server_entry(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
     """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
 
-    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``.
+    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``. The name defaults to the member's name in
+    the domain, and the addresses default to ``ansible_host``. The ports, ``etcd_tls`` and the type of ``etcd_settings``
+    are validated too.
     """
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))

@@ -80,9 +80,15 @@ def current_member_version(observed: ObservedHost) -> str:
 def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
     """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
-    A member keeps its version unless it is being replaced. Any other host gets the version of its installed binary if
-    the collection does not install etcd there. Otherwise the host gets the oldest version that the members run, which
-    also works during an upgrade or a downgrade. A new cluster gets the newest known release.
+    The first rule that applies decides:
+
+    1. A member keeps its version unless it is being replaced. So does an unused server that a package has started, if
+       the desired address is a loopback address.
+    2. If the collection does not install etcd on the host, use the version of the installed binary, or else of the
+       package.
+    3. Use the oldest version of the healthy members, or of all members if no member is healthy. That version also works
+       during an upgrade or a downgrade.
+    4. A new cluster gets the newest known release.
 
     :param cluster: all observed hosts of the cluster, including this host.
     """
@@ -130,7 +136,11 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
 
 
 def desired_member(spec: MemberSpec) -> Desired:
-    """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec."""
+    """Build a member's desired state, including its environment, unit, URLs and release, from a valid spec.
+
+    In addition to the settings, the environment has the peer URL, the re-bootstrap guard, the digest of the unit, the
+    marker of a standby member, and the variable that etcd 3.4 needs on arm64.
+    """
     merged = member_settings(spec)
     peer_urls = (peer_url(spec),)
     environment = settings.environment(merged)

@@ -92,7 +92,8 @@ def read(
 ) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
     """Parse a host's variables, and return either its spec and no errors, or ``None`` and all errors.
 
-    Only types and required values are checked here.
+    Only types and required values are checked here. An unset value gets the field's default. With a bootstrap by DNS,
+    the address is converted to lower case without a trailing dot.
 
     :param machine: a string that is equal for all hosts on the same machine.
     :param variables: the values, keyed by the field names of ``MemberSpec``.
@@ -133,7 +134,8 @@ def _none_if_blank(field: str, value: t.Any) -> t.Any:
 def convert_field(field: str, value: t.Any) -> t.Any:
     """Convert a value to the type of a ``MemberSpec`` field, with lists instead of tuples.
 
-    An invalid value is returned unchanged, so that ``read`` reports it later.
+    ``None``, and an empty string for a number or a boolean, give ``None``. An invalid value is returned unchanged, so
+    that ``read`` reports it later.
     """
     try:
         value = _none_if_blank(field, value)
@@ -232,7 +234,8 @@ def _reader_for_field(name: str, annotation: object) -> _Reader:
     """Return the reader that converts values for a ``MemberSpec`` field with this type annotation.
 
     An optional type, such as ``bool | None``, uses the reader of its base type. A string that is not required, and a
-    number whose default is 0, also accept the values that mean "off".
+    number whose default is 0, also accept the values that mean "off". The field ``tls`` is read by ``tls_mode``. For a
+    list or a dictionary, the reader's description also names the items.
     """
     if name == "tls":
         return _Reader(tls_mode, "true, optional or false")

@@ -34,6 +34,7 @@ _TARGET = re.compile(r"([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):[0-9]+")
 def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
     """Return the error messages for the proxy variables, or an empty list if ``proxy_state`` is ``absent``.
 
+    This checks the endpoints or the SRV domain, the certificates, the version, the service name and ``proxy_settings``.
     The types must already have been checked. Lists and dictionaries may still be given as strings.
     """
     if variables["proxy_state"] == "absent":
@@ -67,7 +68,10 @@ def _certificate_errors(variables: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _setting_errors(variables: t.Mapping[str, t.Any], settings: t.Mapping[t.Any, t.Any]) -> t.Iterator[str]:
-    """Yield messages for an invalid version, service name or flag name, and for values with control characters."""
+    """Yield messages for an invalid version, service name or flag name, and for values with control characters.
+
+    A flag in ``settings`` is also rejected if another variable of the role sets that flag.
+    """
     version, service = str(variables["proxy_version"] or ""), str(variables["proxy_service"])
     if version and not re.fullmatch(r"3\.[4-7]\.[0-9]+", version):
         yield f"proxy_version is {version}, and must be an exact version of 3.4 to 3.7."

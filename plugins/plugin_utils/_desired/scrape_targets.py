@@ -20,7 +20,9 @@ from .variables import str_list
 def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
     """Return a Prometheus target group, with ``targets`` and ``labels``, for each member.
 
-    Hosts that run a proxy are skipped, because a proxy would show the metrics of an arbitrary member.
+    The labels are ``cluster``, ``instance``, ``__scheme__`` and, if set, ``datacenter``. The instance is the member's
+    name, or the inventory name if the member's name is not unique. Hosts beyond ``etcd_discovery_size`` are skipped,
+    because they run a proxy, which would show the metrics of an arbitrary member.
 
     :param hosts: the name and the variables of each inventory host.
     :raises InvalidInput: a variable is invalid, or a host with ``etcd_datacenter`` has no separate metrics port.
@@ -62,7 +64,11 @@ def _cluster_and_member_name(host: str, variables: t.Mapping[str, t.Any]) -> tup
 def _metrics_scheme_and_port(variables: t.Mapping[str, t.Any], address: str) -> tuple[str, int]:
     """Return the scheme and the port at which other hosts can scrape a member's metrics.
 
-    A non-loopback URL in ``listen-metrics-urls`` is preferred. Otherwise the client port is used.
+    The first non-loopback URL in ``listen-metrics-urls``, ``advertise-client-urls`` or ``listen-client-urls`` is used.
+    Otherwise the port is ``etcd_client_port``, and the scheme is https if ``etcd_tls`` is true, or is unset for a
+    member that is not on loopback.
+
+    :raises ValueError: a variable is invalid.
     """
     settings = to_dict(variables.get("etcd_settings") or {})
     for setting in ("listen-metrics-urls", "advertise-client-urls", "listen-client-urls"):

@@ -76,7 +76,11 @@ def check_setting(name: object, value: object, version: Version) -> list[Validat
 
 
 def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
-    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``."""
+    """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``.
+
+    Discovery settings count as managed by the collection. If ``value`` is ``None``, the setting may be missing from
+    this version. ``proxy`` may be set to ``off``.
+    """
     described = setting(name)
     if described is None:
         return _unknown_name(name, version)
@@ -118,7 +122,11 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
 
 
 def _check_value(name: str, value: object, version: Version) -> list[ValidationError]:
-    """Return a list with the first error in the value of a known setting, or an empty list."""
+    """Return a list with the first error in the value of a known setting, or an empty list.
+
+    The value must have a suitable YAML type, must not be empty, and must be printable and fit into an environment
+    variable. It must then pass the check for the setting's kind, and any check for that particular setting.
+    """
     kind = table.SETTINGS[name][0]
     problem = _check_type(kind, value)
     if problem is None:
@@ -185,7 +193,10 @@ def _pattern_check(pattern: str, problem: str, remedy: str) -> t.Callable[[str, 
 
 
 def _check_number(name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy unless the value is an integer in the range of the setting's type."""
+    """Return a problem and its remedy unless the value is an integer in the range of the setting's type.
+
+    ``max-concurrent-streams`` has a lower maximum than its type.
+    """
     is_unsigned = table.SETTINGS[name][0] == "uint"
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
         return f"{text!r} is not a whole number.", "Write digits only."
@@ -198,7 +209,10 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_duration(_name: str, text: str, _version: Version) -> _Problem:
-    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``."""
+    """Return a problem and its remedy unless the value is a Go duration with a unit, such as ``30s``.
+
+    A duration of more than 292 years, which is etcd's limit, is a problem too.
+    """
     if _DURATION.match(text):
         is_too_long = abs(duration_seconds(text)) >= _INT64_LIMIT / 10**9
         return (f"{text} is too long.", "etcd counts in nanoseconds, up to 292 years.") if is_too_long else None
@@ -233,7 +247,10 @@ def _check_strings(_name: str, text: str, _version: Version) -> _Problem:
 
 
 def _check_urls(name: str, text: str, _version: Version) -> _Problem:
-    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``."""
+    """Return the problem and the remedy for the first invalid URL in a comma-separated list, or ``None``.
+
+    The setting ``cors`` may also be ``*``. The URLs of a ``listen-*`` setting need an IP address or ``localhost``.
+    """
     if name == "cors" and text == "*":
         return None
     for url in text.split(","):

@@ -40,6 +40,9 @@ _LISTENERS = (
 def validate(settings: Settings, version: Version, defaults: Settings | None = None) -> tuple[ValidationError, ...]:
     """Return all errors in a user's settings for an etcd version, checked individually and in combination.
 
+    The combinations concern timing, replaced settings, compaction, TLS, features and logging. Listeners must also have
+    the certificates and the ``host-whitelist`` that they need.
+
     :param defaults: the role's settings, into which the user's settings are merged for the rules that span several
         settings. With ``None``, the rules about settings that require other settings are skipped.
     """
@@ -58,7 +61,13 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
 
 
 def warnings(settings: Settings, version: Version, defaults: Settings | None = None) -> t.Iterator[str]:
-    """Yield warnings about deprecated, unsafe or surprising settings. ``settings`` must be valid."""
+    """Yield warnings about deprecated, unsafe or surprising settings. ``settings`` must be valid.
+
+    Examples are a setting that has a replacement, ``unsafe-no-fsync``, automatic TLS, a quota above 8 GiB, and an http
+    listener although a certificate is set.
+
+    :param defaults: the role's settings, into which the user's settings are merged.
+    """
     values = {
         name: format_value(name, value)
         for name, value in merge(defaults or {}, settings).items()
@@ -161,7 +170,11 @@ def _check_compaction(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key."""
+    """Yield errors for TLS settings that contradict each other, and for incomplete pairs of certificate and key.
+
+    The contradictions are a minimum TLS version above the maximum, ``cipher-suites`` with TLS 1.3 only, and
+    ``peer-cert-allowed-cn`` together with ``peer-cert-allowed-hostname``.
+    """
     lowest, highest = merged.effective("tls-min-version"), merged.effective("tls-max-version")
     if highest and lowest > highest:
         yield invalid("tls-min-version", lowest=lowest, highest=highest)
@@ -177,7 +190,11 @@ def _check_tls(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing."""
+    """Yield errors for invalid combinations of the settings for lease checkpoints, the v2 API and tracing.
+
+    These are persisted checkpoints without checkpoints, ``enable-v2`` with a ``v2-deprecation`` other than ``not-yet``,
+    and tracing with a sampling rate that is not between 0 and one million.
+    """
     checkpoint = "experimental-enable-lease-checkpoint"
     persist = f"{checkpoint}-persist"
     if merged.on(persist) and not merged.on(checkpoint):
@@ -193,7 +210,10 @@ def _check_features(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation."""
+    """Yield errors if ``log-outputs`` combines ``default`` with other outputs, or does not fit log rotation.
+
+    Log rotation needs exactly one output that is a file.
+    """
     outputs = merged.values.get("log-outputs", "default").split(",")
     if len(outputs) > 1 and "default" in outputs:
         yield invalid("log-outputs")

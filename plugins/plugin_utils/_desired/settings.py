@@ -160,6 +160,9 @@ def effective_value(name: str, text: str | None, version: Version) -> str:
 
     If ``text`` is empty or ``None``, etcd's default applies. For a setting that the version does not have, return an
     empty string, because etcd ignores its environment variable.
+
+    Booleans become ``true`` or ``false``, durations are given in seconds, lists are sorted without duplicates, and the
+    default quota of 2 GiB becomes ``0``.
     """
     described = setting(name)
     if described is None or not described.known(version):

@@ -77,6 +77,10 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     every member receives certificates, and then the members switch their listeners one at a time. Turning TLS off takes
     the same steps in reverse.
 
+    The result also names the healthy hosts whose clients the change would cut off or that accept clients without
+    certificates, and says whether peers must be accepted from any address. If ``etcd_tls`` is unset, ``_mode`` chooses
+    the mode.
+
     :param complete: whether every member was observed. The second step does not start without that.
     """
     environments = {spec.host: server_environment(observed[spec.host]) for spec in specs}
@@ -152,7 +156,12 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
 
 
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
+    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables.
+
+    The errors are an invalid certificate name, ``etcd_tls`` together with the user's own TLS settings, a relative
+    ``etcd_connect_*`` path, a client certificate or key without the other, and ``etcd_connect_*`` together with the
+    collection's certificates.
+    """
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield invalid("etcd_tls_names", name=name)
@@ -174,8 +183,9 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
     """Return the cluster's TLS mode: the value of ``etcd_tls``, or a default if that is unset.
 
-    An existing cluster keeps its mode. A new cluster gets TLS, unless it only uses loopback addresses or the user
-    provides the certificates.
+    An existing cluster keeps the mode that its advertised client URLs show, which is ``false`` if no server has the
+    collection's certificates. A new cluster gets TLS, unless it only uses loopback addresses or the user provides the
+    certificates.
 
     :param running: the environment of each existing server, by host.
     :param managed: the hosts whose servers use the collection's certificates.

@@ -165,7 +165,12 @@ def unit_text(file: str, **values: object) -> str:
 
 
 def render_unit(spec: MemberSpec) -> str:
-    """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec."""
+    """Render the systemd unit, or the Procfile entry, that starts the server of a valid spec.
+
+    A unit grants only the privileges that the settings require. It includes fencing if the member has a data center,
+    and draining at shutdown if ``etcd_shutdown_wait`` is set. The unit of a container runs Docker or Podman, and any
+    other unit also creates missing log directories.
+    """
     if spec.deployment == "procfile":
         return _PROCFILE.format(service=spec.service, config_dir=spec.config_dir, proxies=" ".join(_PROXIES))
     seconds = spec.shutdown_wait
@@ -195,7 +200,11 @@ def render_unit(spec: MemberSpec) -> str:
 
 
 def _make_log_dir(path: str, user: str, group: str) -> str:
-    """Return the line of the unit that creates a missing directory for log files or sockets."""
+    """Return the ``ExecStartPre`` line that creates a missing directory for log files or sockets, with mode 0700.
+
+    The directory belongs to ``user`` and ``group``. If the user owns a parent directory, the line creates the directory
+    as that user instead of as root.
+    """
     parents = ["/", *(path[:end] for end in range(1, len(path)) if path[end] == "/")]
     return _MAKE_LOG_DIR.format(path=path, parents=" ".join(parents), user=user, group=group)
 
@@ -203,7 +212,9 @@ def _make_log_dir(path: str, user: str, group: str) -> str:
 def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shutdown: str) -> str:
     """Render the systemd unit that runs the server in a Docker or Podman container.
 
-    ``fence`` and ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
+    The container is read-only, has only the capabilities in ``needs``, and has empty proxy variables. It mounts the TLS
+    and data directories, and gets the spec's network, nameservers, limits, mounts and options. ``fence`` and
+    ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
     """
     unit_lines, service_lines, options = _ENGINES[spec.deployment]
     lines = [
@@ -263,7 +274,8 @@ def _publish_options(spec: MemberSpec) -> list[str]:
 def _etcdctl_endpoint(spec: MemberSpec) -> str:
     """Return the ``HOST:PORT`` at which etcdctl inside the container reaches the server.
 
-    A loopback address is preferred, unless the server uses the user's certificate, which rarely includes loopback.
+    An http listener is preferred to an https listener, and a wildcard address becomes ``127.0.0.1``. A loopback address
+    is preferred, unless the server uses the user's certificate, which rarely includes loopback.
     """
     listens = parse_listeners(spec, "listen-client-urls")
     plain = [listener for listener in listens if listener.scheme == "http"]  # the unit also prefers http

@@ -26,8 +26,8 @@ _USER_OPTIONS = ("password", "certificate", *ACCESS, "state")
 def without_secrets(field: str, value: t.Any) -> t.Any:
     """Return the value of a ``MemberSpec`` field with its passwords masked, so that it can appear in task results.
 
-    This covers the password fields, passwords in ``release_sources`` URLs, and ``users``. Other fields are returned
-    unchanged.
+    This covers the password fields, passwords in ``release_sources`` URLs, and the passwords and unknown options in
+    ``users``. A ``users`` value that is not a dictionary is masked entirely. Other fields are returned unchanged.
     """
     if field.endswith("password"):
         return _MASK if value else ""
@@ -52,7 +52,10 @@ def _mask_user_options(user: t.Any) -> t.Any:
 
 
 def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """Convert a valid ``etcd_users`` dictionary to the list of users that the module ``auth`` takes."""
+    """Convert a valid ``etcd_users`` dictionary to the list of users that the module ``auth`` takes.
+
+    Each entry has the user's options and ``name``. The keys of each kind of access are converted to a list of strings.
+    """
     users = []
     for name, options in named.items():
         ranges = {access: [str(keys) for keys in to_list(options[access])] for access in ACCESS if access in options}
@@ -61,7 +64,11 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
 
 
 def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster."""
+    """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster.
+
+    All three variables must be the same on all members. Enabling authentication needs root and its password. The user
+    that the playbooks log in as must not be in ``etcd_users``, and ``_user_problems`` checks each other entry.
+    """
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
         if any(getattr(spec, name) != getattr(first, name) for spec in specs):
@@ -94,7 +101,11 @@ def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 
 
 def _user_problems(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
-    """Yield a problem and its remedy for each error in one entry of ``etcd_users``."""
+    """Yield a problem and its remedy for each error in one entry of ``etcd_users``.
+
+    The entry must be a dictionary for a user other than root, with known options, a valid ``state`` and valid lists of
+    keys. A present user needs either a password or ``certificate: true``, but not both.
+    """
     if name == ROOT:
         yield "is not managed here.", "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that."
         return

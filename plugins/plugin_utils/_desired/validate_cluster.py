@@ -46,7 +46,9 @@ _CLUSTER_WIDE_FIELDS = (
 def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
     """Return all errors in the specs of one cluster, including conflicts between its hosts.
 
-    An error that several hosts share is reported once, with the names of those hosts.
+    This checks each host, the agreement between the hosts, and the users. The conflicts are duplicate hosts, member
+    names or peer URLs, and ports, services or directories that servers share on a machine. An error that several hosts
+    share is reported once, with the names of those hosts.
     """
     alike: dict[ValidationError, list[str]] = {}
     alone = len({spec.machine for spec in specs}) <= 1
@@ -110,7 +112,10 @@ def check_steps(steps: t.Sequence[t.Sequence[MemberSpec]]) -> tuple[ValidationEr
 def check_proxies(
     specs: t.Sequence[MemberSpec], proxies: t.Sequence[str], observed: t.Mapping[str, ObservedHost]
 ) -> tuple[ValidationError, ...]:
-    """Return errors for the hosts in ``proxies`` whose deployment, installation or existing unit prevents a proxy."""
+    """Return an error for each reason why a host in ``proxies`` cannot run a proxy.
+
+    The reasons are another tool's proxy unit, a Procfile deployment, and ``etcd_install: package`` outside a container.
+    """
     errors = []
     for spec in (spec for spec in specs if spec.host in proxies):
         if observed[spec.host].files.unmanaged_proxy:
@@ -123,7 +128,10 @@ def check_proxies(
 
 
 def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
-    """Yield warnings about a valid cluster, such as an even number of members, missing TLS or risky settings.
+    """Yield warnings about a valid cluster.
+
+    They cover an even number of members, user names that are too long for a certificate, client ports without TLS,
+    risky settings, and the ``host_warnings`` of each host.
 
     :param members: the number of the cluster's hosts in the inventory.
     """
@@ -146,7 +154,11 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
 
 
 def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield errors for members that do not fit together in their variables, versions, data centers or listeners."""
+    """Yield errors for members that do not fit together in their variables, versions, data centers or listeners.
+
+    Cluster-wide variables must be equal, versions at most one minor version apart, and the data centers valid. On
+    several machines, the peer URLs must be reachable. ``listen-client-http-urls`` is only allowed with a single member.
+    """
     yield from _check_common_variables(specs)
     yield from _check_versions(specs)
     yield from check_datacenters(specs)
@@ -183,9 +195,10 @@ def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError
 
 
 def _check_peer_urls(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield an error for each member whose listeners do not let other members reach its peer URL.
+    """Yield an error for each member that does not listen on its peer port, or listens there only on loopback.
 
-    Such members each look fine alone, but together they have no quorum.
+    Loopback is accepted if the member's address is a loopback address. Such members each look fine alone, but together
+    they have no quorum.
     """
     for spec in specs:
         listens = peer_listeners(spec)
@@ -215,6 +228,9 @@ def _check_unique(
     specs: t.Sequence[MemberSpec], what: str, variable: str, keys: t.Sequence[str]
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each value in ``keys`` that several hosts share.
+
+    If different machines share an address and each has other addresses, the error is about ``etcd_address`` instead,
+    and lists the other addresses.
 
     :param what: a description of the value for the message, such as "the peer URL".
     :param variable: the variables that the error is about.

@@ -56,7 +56,9 @@ _REQUIRED_SETTINGS = {
 def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """Yield all errors in one host's variables.
 
-    The subjects of the errors do not include the host's name, so that hosts with the same error can be grouped.
+    This covers names, addresses, ports, paths, timeouts, the version, settings, TLS, backups, the container and the
+    bootstrap. The subjects of the errors do not include the host's name, so that hosts with the same error can be
+    grouped.
 
     :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
@@ -78,7 +80,11 @@ def check_host(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
 def check_dns_variables(
     *, domain: str, service_name: str, address: str, addresses: t.Sequence[str]
 ) -> t.Iterator[ValidationError]:
-    """Yield the errors in the variables from which a host's DNS records are built."""
+    """Yield the errors in the variables from which a host's DNS records are built.
+
+    ``domain`` and ``address`` must be host names and not IP addresses, ``service_name`` must be empty or one DNS label,
+    and ``addresses`` must be IP addresses.
+    """
     if not is_host_name(domain):
         yield invalid("etcd_dns_domain/invalid", domain=domain)
     if service_name and not re.match(rf"{LABEL}\Z", service_name):
@@ -93,7 +99,11 @@ def check_dns_variables(
 
 
 def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service."""
+    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service.
+
+    With DNS, the variables for the records must be valid, and etcd 3.4 needs https peer URLs. With discovery, the etcd
+    version must support the protocol, the size must not be negative, and the service's URLs and token must be valid.
+    """
     version = Version.parse_or_none(spec.version)
     if spec.bootstrap == "dns":
         yield from check_dns_variables(
@@ -118,7 +128,10 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the discovery service's URLs and in the discovery token."""
+    """Yield the errors in the discovery service's URLs and in the discovery token.
+
+    The URLs are only checked for the protocols ``v2`` and ``public``, and ``public`` allows at most one URL.
+    """
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
         yield invalid("etcd_discovery_endpoints", number=len(spec.discovery_endpoints))
@@ -137,7 +150,11 @@ def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens."""
+    """Yield errors for invalid choices, unavailable packages, and invalid names or bootstrap tokens.
+
+    The choices are the bootstrap, the deployment and the installation method. The names are the member's, cluster's,
+    service's, user's and group's.
+    """
     for variable, value, choices in (
         ("etcd_bootstrap", spec.bootstrap, BOOTSTRAPS),
         ("etcd_deployment", spec.deployment, DEPLOYMENTS),
@@ -189,7 +206,10 @@ def check_directory(variable: str, path: str) -> t.Iterator[ValidationError]:
 def _check_advertised(spec: MemberSpec, *, alone: bool) -> t.Iterator[ValidationError]:
     """Yield an error for each configured address that other hosts must connect to but cannot, such as ``0.0.0.0``.
 
-    The syntax of names for DNS records is left to ``check_dns_variables``.
+    This covers ``etcd_address``, ``advertise-client-urls``, the discovery endpoints and ``etcd_dns_addresses``. The
+    syntax of names for DNS records is left to ``check_dns_variables``.
+
+    :param alone: whether the whole cluster runs on one machine, which allows loopback addresses.
     """
     by_dns = spec.bootstrap == "dns"
     advertised: tuple[tuple[str, t.Iterable[str], str], ...] = (
@@ -234,7 +254,12 @@ def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory."""
+    """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory.
+
+    The data, configuration and release directories, the WAL directory and log files must pass ``check_directory``.
+    Under systemd, the data and the WAL must not be in a home or temporary directory. The configuration directory must
+    not be inside the data directory.
+    """
     for variable, path in (
         ("etcd_data_dir", spec.data_dir),
         ("etcd_config_dir", spec.config_dir),
@@ -261,7 +286,12 @@ def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
 
 
 def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield errors for timeouts below their minimum, and for ``etcd_shutdown_wait`` without the login it needs."""
+    """Yield errors for timeouts below their minimum, and for ``etcd_shutdown_wait`` without the login it needs.
+
+    ``etcd_start_timeout`` must be at least 1, and ``etcd_gate_timeout`` and ``etcd_shutdown_wait`` at least 0. The
+    login is missing if ``etcd_auth_user`` is set but no backups are scheduled, because only scheduled backups store a
+    login on the host. That rule does not apply to a Procfile.
+    """
     for variable, seconds, least in (
         ("etcd_gate_timeout", spec.gate_timeout, 0),
         ("etcd_start_timeout", spec.start_timeout, 1),
@@ -274,7 +304,10 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in a container's image, network, directories, nameservers, mounts and options."""
+    """Yield the errors in a container's image, network, directories, nameservers, mounts and options.
+
+    A version in the image's tag must equal ``etcd_version``.
+    """
     try:
         image = ImageName.parse(spec.release)
     except ValueError as error:
@@ -313,7 +346,8 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_version``, ``etcd_upgrade_through`` and ``etcd_settings``.
 
-    The last two are only checked if the version is supported.
+    The last two are only checked if the version is supported. It is also an error to unset a setting that every member
+    needs, such as ``data-dir``.
     """
     try:
         version = Version.parse(spec.version)

@@ -236,7 +236,12 @@ def listen_address(spec: MemberSpec) -> str:
 
 
 def role_settings(spec: MemberSpec) -> dict[str, object]:
-    """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied."""
+    """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied.
+
+    These are the name, the data directory and the URLs, and if needed the TLS settings, the setting for newer data and
+    the learner limit. Clients can also connect on loopback. In a bridge network, the server listens on all addresses of
+    its container.
+    """
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
         listen = "::" if ":" in listen else "0.0.0.0"  # inside the container; the unit publishes the ports
@@ -283,6 +288,8 @@ def _tls_settings(spec: MemberSpec) -> dict[str, object]:
 
     The names of the CA files contain a digest of their content. A change of CAs therefore changes a setting, which
     causes a rolling restart.
+
+    If ``any_source`` is set, the check of peer addresses is turned off, unless ``etcd_settings`` has that setting.
     """
     directory = certificate_directory(spec.config_dir)
     any_source = spec.connections.any_source and not any(name in spec.settings for name in ANY_SOURCE)
@@ -310,7 +317,10 @@ def accepts_any_source(environment: t.Mapping[str, str]) -> bool:
 
 
 def peer_url(spec: MemberSpec) -> str:
-    """Return the member's advertised peer URL, with the scheme of its listener on the peer port."""
+    """Return the member's advertised peer URL, with the scheme of its listener on the peer port.
+
+    The URL has ``etcd_address`` and ``etcd_peer_port``. The scheme is http if there is no such listener.
+    """
     best = min(
         peer_listeners(spec),
         key=lambda listener: (listener.host != spec.address, is_loopback(listener.host)),
@@ -376,6 +386,7 @@ def peer_listeners(spec: MemberSpec) -> list[DesiredListener]:
 
 
 def _url(address: str, port: int, scheme: str = "http") -> str:
+    """Build ``SCHEME://ADDRESS:PORT``, with an IP address normalized and an IPv6 address in brackets."""
     ip = parse_ip(address)
     return f"{scheme}://{address if ip is None else bracketed(str(ip))}:{port}"
 

@@ -49,7 +49,11 @@ E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
 def parsing_problem(certificate: x509.Certificate) -> str:
-    """Return why etcd would fail to parse this certificate at startup, or an empty string if etcd can parse it."""
+    """Return why etcd would fail to parse this certificate at startup, or an empty string if etcd can parse it.
+
+    The problems are a negative serial number, a critical extension that must not be critical, and an IP address in a
+    name constraint for URIs.
+    """
     if certificate.serial_number < 0:
         return "its serial number is negative"
     for extension in certificate.extensions:
@@ -63,12 +67,19 @@ def parsing_problem(certificate: x509.Certificate) -> str:
 
 
 def signing_problem(authority: x509.Certificate) -> str:
-    """Return why members would reject certificates that this CA signs, or an empty string if they accept them."""
+    """Return why members would reject certificates that this CA signs, or an empty string if they accept them.
+
+    This checks that etcd can parse the CA, and checks its subject, its extensions, and the type and size of its key.
+    """
     return parsing_problem(authority) or _extension_problem(authority) or _key_problem(authority)
 
 
 def _extension_problem(authority: x509.Certificate) -> str:
-    """Return why a CA's subject or extensions make it unusable for members, or an empty string."""
+    """Return why a CA's subject or extensions make it unusable for members, or an empty string.
+
+    The problems are an empty subject, a key usage without certificate signing, an extended key usage that lacks servers
+    or clients, and a critical extension that Go does not support.
+    """
     usage, purposes = find_extension(authority, x509.KeyUsage), find_extension(authority, x509.ExtendedKeyUsage)
     if not authority.subject.rdns:
         return "it has no name"
@@ -92,7 +103,11 @@ def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
 
 
 def _key_problem(authority: x509.Certificate) -> str:
-    """Return why the type or size of a CA's key makes it unusable for members, or an empty string."""
+    """Return why the type or size of a CA's key makes it unusable for members, or an empty string.
+
+    Members accept RSA keys of at least 2,048 bits that are not limited to RSA-PSS, ECDSA keys on a NIST curve, and
+    Ed25519 keys.
+    """
     key = authority.public_key()
     if isinstance(key, rsa.RSAPublicKey):
         kind = getattr(authority, "public_key_algorithm_oid", None)  # since version 43 of cryptography

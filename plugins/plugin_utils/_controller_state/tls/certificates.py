@@ -159,6 +159,8 @@ def sign(
 ) -> str:
     """Issue a certificate for a public key, and return it in PEM format followed by the CA's chain.
 
+    The certificate is backdated by a day and lasts three years, but is never valid outside the CA's validity period.
+
     :param public_key: the key in PEM format.
     :param names: the host names and IP addresses for the subject alternative names.
     :param server: whether the certificate is valid for servers. It is always valid for clients.
@@ -223,6 +225,8 @@ def make_key() -> tuple[str, str]:
 
 def load_ca(certificates: str, key: str, now: dt.datetime, *, path: str) -> SigningCA:
     """Load a CA from the PEM contents of its certificate file and its key file.
+
+    The result's chain has the CA and its issuers from the file, without the self-signed root.
 
     :param certificates: the CA's own certificate, optionally followed by its issuers.
     :param path: the name of the certificate file, for messages.
@@ -297,6 +301,9 @@ def replacement_reason(
     renews: bool = True,
 ) -> str:
     """Return why a certificate must be replaced, such as "is missing", or an empty string if it can stay.
+
+    A certificate must be replaced if it is missing, unreadable, outside its validity period, from another CA, lacks a
+    name, or is due for renewal.
 
     :param text: the content of the certificate file, or ``None`` if there is no file.
     :param names: the names that the certificate must be valid for. It may have more names.
@@ -502,6 +509,8 @@ def _build_ca_certificate(
     limits: t.Iterable[x509.Extension[t.Any]] = (),
 ) -> x509.Certificate:
     """Build a CA certificate for ``subject``, and sign it with ``issuer_key``.
+
+    The certificate is valid from a day before ``now`` until ``life`` after ``now``.
 
     :param serial: the serial number. A random number is used if this is 0 or out of range.
     :param limits: further extensions to include, such as name constraints.

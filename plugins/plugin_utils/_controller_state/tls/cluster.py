@@ -60,6 +60,10 @@ def needed_certificates(
 ) -> NeededCertificates:
     """Compare the hosts' certificates and CA files with the desired state, and return the changes that are needed.
 
+    A host needs a change if a certificate must be replaced, a CA file is missing or was altered, or a file has the
+    wrong owner, group or mode. The result also says whether a repair must precede planning, and how far a CA rotation
+    has come.
+
     A new CA only replaces valid certificates once the new certificates will be accepted. That is immediately if the
     previous CA has cross-signed the new CA. Otherwise, peer certificates wait until all members have loaded the new CA,
     and server certificates wait until the user removes ``previous-ca.crt``.
@@ -153,7 +157,10 @@ def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]
 
 
 def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Describe each certificate file, key or directory whose owner, group or mode needs to be corrected."""
+    """Describe each certificate file, key or directory whose owner, group or mode needs to be corrected.
+
+    While the member has yet to restart with a new group, only the keys that the new group cannot read are described.
+    """
     files = _own_files(spec, observed)
     if previous_user(spec, observed):
         keys = [file for file in files if not is_ca_file(file.path) and file.key_group != spec.group]

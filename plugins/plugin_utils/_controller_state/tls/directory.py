@@ -132,6 +132,7 @@ class Directory:
         *,
         is_chosen: bool = False,
     ) -> None:
+        """Refer to the directory without reading or creating it. Without ``vault``, there are no vault passwords."""
         self._path = path
         self.is_chosen = is_chosen
         self._vault = vault or Vault()
@@ -170,12 +171,18 @@ class Directory:
     def trusts(self) -> Trusts | None:
         """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
 
+        Each bundle has the current CA and the previous CA. The bundle for clients also has the CAs in ``accepted/``.
+
         :raises InvalidInput: a file cannot be used.
         """
         return self._read_consistently(self._trusts)
 
     def _trusts(self) -> Trusts | None:
-        """Implement ``trusts``, without guarding against concurrent updates."""
+        """Read the CAs that servers should trust, by kind, or return ``None`` if either CA is missing.
+
+        Each bundle has the current CA and the previous CA, and for clients also the CAs in ``accepted/``. Unlike
+        ``trusts``, this does not guard against concurrent updates.
+        """
         trusts = {}
         for kind in KINDS:
             own, previous = self._issuers(kind)
@@ -206,7 +213,12 @@ class Directory:
         return self._read_consistently(lambda: self._authority(kind, now))
 
     def _authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
-        """Implement ``authority``, without guarding against concurrent updates."""
+        """Load the client CA or the peer CA with its key and chain, including any cross-signed certificate.
+
+        Unlike ``authority``, this does not guard against concurrent updates.
+
+        :raises InvalidInput: a file is missing or cannot be used.
+        """
         certificate, key = self.read(f"{kind}.crt"), self.read(f"{kind}.key")
         if certificate is None or key is None:
             missing = self._name(f"{kind}.crt" if certificate is None else f"{kind}.key")
@@ -240,7 +252,10 @@ class Directory:
         return self._read_consistently(lambda: self._preview(update, now))
 
     def _preview(self, update: Update, now: dt.datetime) -> Directory:
-        """Implement ``preview``, without guarding against concurrent updates."""
+        """Return an in-memory copy of the CA files with an update applied.
+
+        Unlike ``preview``, this does not guard against concurrent updates.
+        """
         names = [f"{prefix}{kind}{ending}" for kind in KINDS for prefix, ending in _FILES]
         texts = {name: self.read(name) for name in names}
         accepted = "".join(map(certificates.to_pem, self._accepted()))
@@ -276,6 +291,7 @@ class Directory:
         The operator's certificate and ``etcdctl.env`` are not copied.
 
         :param owner: the content of the new directory's ``cluster.json``.
+        :raises Refused: this directory cannot be locked, or the copy cannot be written.
         """
         with self._locked():
             if os.path.exists(path):
@@ -292,7 +308,10 @@ class Directory:
         return not self._given and any(self._is_old(trust.authority, now) for trust in trusts.values())
 
     def write(self, name: str, text: str, mode: int = 0o644) -> bool:
-        """Write a file in the directory unless it already has this content, and return whether it was written."""
+        """Write a file in the directory unless it already has this content, and return whether it was written.
+
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        """
         if self._data(name) == text.encode():
             return False
         with self._locked():
@@ -306,7 +325,12 @@ class Directory:
             self.write(name, "".join(map(certificates.to_pem, self._certificates(name, self.read(name) or ""))))
 
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
-        """Return the new content of each file that an update changes, with ``None`` for a file to remove."""
+        """Return the new content of each file that an update changes, with ``None`` for a file to remove.
+
+        Missing CAs are generated, and CAs past half of their lifetime are renewed. As ``update`` asks, CAs are also
+        rotated unless a rotation is in progress, the client CA is reused for peers, the members' CAs are recorded as
+        previous CAs, and the previous peer CA is dropped. Nothing is written.
+        """
         texts: dict[str, str | None] = {}
         for kind in KINDS:
             before = self.read(f"{kind}.crt")
@@ -418,7 +442,8 @@ class Directory:
     def _read_consistently(self, read: t.Callable[[], T]) -> T:
         """Call ``read`` and return its result, and retry if the files changed during the call.
 
-        Another process, such as the worker of another host, may update the directory at any time.
+        Another process, such as the worker of another host, may update the directory at any time. An interrupted update
+        is completed first. ``InvalidInput`` from ``read`` is only raised if no file has changed.
         """
         while not self._given:
             self._complete_update()
@@ -434,7 +459,11 @@ class Directory:
         return read()
 
     def _inodes(self) -> dict[str, int]:
-        """Return the inode number of each directory entry by name. The number changes when a file is replaced."""
+        """Return the inode number of each directory entry by name. The number changes when a file is replaced.
+
+        The lock file and staging directories that are still being written are left out. A missing directory has no
+        entries.
+        """
         try:
             with os.scandir(self.path) as entries:
                 lasting = (entry for entry in entries if not entry.name.startswith((f"{_STAGING_NAME}.", LOCK_FILE)))
@@ -450,9 +479,12 @@ class Directory:
 
     @contextlib.contextmanager
     def _locked(self) -> t.Iterator[None]:
-        """Create and lock the directory for the duration of the context, and first complete any interrupted update.
+        """Create and lock the directory for the duration of the context, and first clean up after interrupted updates.
 
-        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        A fully staged update is completed, and partly staged updates are deleted.
+
+        :raises Refused: the CAs are in memory, the directory cannot be written, or its files would not outlast the run.
+            An ``OSError`` inside the context is converted too.
         """
         if self._given:
             raise fatal("etcd_tls_authorities", Refused)
@@ -488,7 +520,10 @@ class Directory:
             raise fatal("etcd_tls_dir/encrypted", file=self._name(name)) from error
 
     def _data(self, name: str) -> bytes | None:
-        """Return a file's raw bytes, without decryption, or ``None`` if the file is missing."""
+        """Return a file's raw bytes, without decryption, or ``None`` if the file is missing.
+
+        :raises InvalidInput: the file cannot be read.
+        """
         if self._given:
             text = self._given.get(name)
             # A lookup plugin may have decoded binary data into this string.
@@ -502,7 +537,12 @@ class Directory:
             raise InvalidInput(f"{self._name(name)} cannot be read: {error.strerror or error}.") from error
 
     def _accepted(self) -> t.Iterator[x509.Certificate]:
-        """Yield the certificates of the additional client CAs in ``accepted/``."""
+        """Yield the certificates of the additional client CAs in ``accepted/``.
+
+        For CAs in memory, the entry ``accepted`` has the certificates.
+
+        :raises InvalidInput: a file cannot be read or parsed.
+        """
         if self._given:
             yield from self._certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             return
@@ -533,6 +573,8 @@ def open_ca_directory(loader: DataLoader, templar: t.Any, variables: t.Mapping[s
 
     If ``etcd_tls_authorities`` is set, its contents replace the files. That variable holds private keys, so it is only
     read here and never appears in a result.
+
+    The directory is marked as chosen if ``etcd_tls_dir`` is an extra variable.
     """
     name = "etcd_tls_authorities"
     texts = templar.template({name: variables.get(name) or {}})[name]

@@ -69,7 +69,10 @@ def majority_cas(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate, ...]
 
 
 def verified_names(text: str, authorities: t.Iterable[x509.Certificate]) -> frozenset[str]:
-    """Return the names in a PEM server certificate if any of the CAs has signed it, and otherwise an empty set."""
+    """Return the names in a PEM server certificate if any of the CAs has signed it, and otherwise an empty set.
+
+    The set is also empty for a certificate that is only valid for clients.
+    """
     if not any(certificates.has_issued(authority, text) for authority in authorities):
         return frozenset()
     certificate = certificates.read_certificates(text)[0]

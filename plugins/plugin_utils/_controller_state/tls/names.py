@@ -55,7 +55,11 @@ class Names:
 
 
 def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> dict[str, Names]:
-    """Return the ``Names`` for each host's certificates, assuming that the CAs in ``trusts`` sign them."""
+    """Return the ``Names`` for each host's certificates, assuming that the CAs in ``trusts`` sign them.
+
+    The names come from the inventory, from the hosts' IP addresses and from verified current certificates. A host name
+    that only the host reports is signed only if the collection generated all signing CAs.
+    """
     known = _known_cas(specs, observed, trusts)
     is_dedicated = all(certificates.is_generated(trust.authority) for trust in trusts.values())
     # The default of etcd_address is the IP address of the default route, as the host reports it.
@@ -73,8 +77,9 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
 def _known_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
     """Return the CAs that may have signed the members' current certificates.
 
-    Members still trust the previous CA in the run after it was removed from the directory, which may be the run that
-    replaces their certificates. The CAs in ``accepted`` are excluded, because they sign for clients only.
+    These are the current and previous CAs in ``trusts``, and other CAs that most members trust. Members still trust the
+    previous CA in the run after it was removed from the directory, which may be the run that replaces their
+    certificates. The CAs in ``accepted`` are excluded, because they sign for clients only.
     """
     own = [authority for trust in trusts.values() for authority in (trust.authority, *trust.previous)]
     in_directory = {authority for trust in trusts.values() for authority in certificates.read_certificates(trust.text)}
@@ -90,7 +95,11 @@ def _member_names(
     *,
     is_dedicated: bool,
 ) -> Names:
-    """Return the ``Names`` for one member's certificates, by the rules in the module's docstring.
+    """Return the ``Names`` for one member's certificates: which names are required, signed, added and omitted.
+
+    The configured names, loopback, the listen addresses and the member's listed peer addresses are required. A new
+    certificate also gets the host's other IP addresses, its hostname, and the verified names of its current
+    certificate. A host name that only the host reports is omitted unless ``is_dedicated`` is set.
 
     :param addresses: ``etcd_address`` of each host for which that value can be trusted.
     :param known: the CAs that may have signed the member's current certificates.
@@ -103,7 +112,11 @@ def _member_names(
     own_names = {name for name in _normalize_names([address, spec.reached_at, spec.host]) if not is_loopback(name)}
 
     def kept_from(text: str) -> frozenset[str]:
-        """Return the names of an existing certificate that a new certificate may keep."""
+        """Return the names of an existing certificate that a new certificate may keep.
+
+        A known CA must have signed the certificate. Unless the signing CAs are dedicated to this cluster, the
+        certificate must also have a name of this host. Otherwise the result is empty.
+        """
         names = verified_names(text, known)
         return names if is_dedicated or not own_names.isdisjoint(names) else frozenset()
 
@@ -113,6 +126,11 @@ def _member_names(
     confirmed |= {name.partition(".")[0] for name in own_names if parse_ip(name) is None}
 
     def is_signed(name: str) -> bool:
+        """Return whether a reported name may be signed.
+
+        A confirmed name and an IP address may always be signed. A dedicated CA also signs any other name except for a
+        wildcard.
+        """
         return name in confirmed or parse_ip(name) is not None or (is_dedicated and not name.startswith("*"))
 
     ips = [ip for ip in system.addresses if parse_ip(ip) is not None]
@@ -136,7 +154,7 @@ def _member_names(
 
 
 def _claimed_names(text: str) -> frozenset[str]:
-    """Return the names in a certificate that may be malformed, without verifying it."""
+    """Return the normalized names in a PEM certificate without verifying it, or an empty set if it is malformed."""
     try:
         return _normalize_names(certificates.subject_alt_names(certificates.read_certificates(text)[0]))
     except ValueError:

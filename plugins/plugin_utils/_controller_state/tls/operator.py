@@ -26,8 +26,12 @@ _NAME = "operator"
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
     """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
 
-    A valid certificate is kept. The key is not encrypted, because etcdctl must read it, so ``.gitignore`` keeps it out
-    of the repository. Each clone of the repository gets its own certificate in the first run that can sign.
+    A certificate is kept until half of its lifetime, or if this run cannot sign. The key is not encrypted, because
+    etcdctl must read it, so a ``.gitignore`` is written that keeps it out of the repository. Each clone of the
+    repository gets its own certificate in the first run that can sign.
+
+    ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it. During a rotation without cross-signing, etcdctl
+    gets the file ``operator.ca.crt`` with both CAs instead.
 
     :param urls: the members' client URLs. Only the https URLs are written.
     """

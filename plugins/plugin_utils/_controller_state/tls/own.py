@@ -36,6 +36,9 @@ def check_user_certificates(
 
     A problem is an error if the server does not use the file yet, and a note if it already does. A certificate that
     expires within 30 days also gets a note. Hosts with the collection's certificates are skipped.
+
+    This checks that the service user can read the files, and checks the validity period, names, key usage and issuer of
+    the server and peer certificates.
     """
     errors: list[ValidationError] = []
     notes: list[str] = []
@@ -112,6 +115,9 @@ def _certificate_problem(
     connects: bool,
 ) -> str:
     """Return why clients or peers would reject a certificate, or an empty string if no problem is found.
+
+    The problems are an unreadable file, a certificate outside its validity period, a missing name, a
+    ``member_problem``, a CA that etcd cannot parse, and an issuer that is not in ``authorities``.
 
     :param authorities: the CA file that must contain the certificate's issuer, if there is such a file.
     :param names: the host names and addresses that the certificate must cover.

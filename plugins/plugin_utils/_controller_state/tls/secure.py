@@ -72,15 +72,15 @@ def secure(
     """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
 
     Nothing is written. Certificates and CAs are renewed at half of their lifetime. If this run cannot sign, the renewal
-    is postponed with a note.
+    is postponed with a note. If ``change`` needs no certificates, only the connections are set.
 
     :param complete: whether every member was observed.
     :param new_authority: whether to rotate the CAs, unless a rotation is already in progress. If the user has named the
         directory for this run and the members do not know its CAs, these CAs become the new CAs. Otherwise new CAs are
         generated.
     :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
-    :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory, or the new
-        certificates would be rejected.
+    :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory, the new
+        certificates would be rejected, or a host's clock is too far off.
     :raises InvalidInput: a file in the directory cannot be used.
     """
     if not change.files:
@@ -111,7 +111,18 @@ def _plan_tls(
     has_lost_members: bool,
     renews: bool,
 ) -> Secured:
-    """Implement ``secure``. ``renews`` selects whether CAs and certificates past half of their lifetime are renewed."""
+    """Plan the CA update, the certificates and the connections of a cluster that has the collection's certificates.
+
+    The update creates, renews, rotates or adopts CAs, and drops the previous peer CA once no member needs it. The
+    update is only previewed, and nothing is written. Notes report a postponed rotation, a previous peer CA that lost
+    members still need, a CA that expires soon, and CAs that are copied from the members. ``secure`` describes the other
+    parameters.
+
+    :param renews: whether to renew CAs and certificates that are past half of their lifetime.
+    :raises PlanRefused: the hosts have CAs that the directory lacks, members or applications would reject certificates
+        during or after the change, or a host's clock is too far off.
+    :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
+    """
     cluster, trusts = specs[0].cluster, directory.trusts()
     trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
     unknown_peers = _unknown_peer_cas(trusted, trusts)
@@ -221,6 +232,10 @@ def host_files(spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[
     Nothing is removed while the host has files for a rollback or runs a proxy. A proxy switches to new files last, and
     restarts with the previous files until then.
 
+    The options also give the files' owner and group, list the existing CA files, and say whether the server has no
+    configuration yet. Empty options are omitted. A member that has yet to restart with a new group keeps its current
+    user as the owner.
+
     :param environment: the server's desired environment.
     """
     directory = certificate_directory(spec.config_dir)
@@ -260,6 +275,10 @@ def make_signer(
     """
 
     def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
+        """Sign the public key of each leaf, and return the certificates and the CA files by file name.
+
+        :raises PlanRefused: the CAs have changed since the plan was made.
+        """
         trusts = directory.trusts() or {}
         if {kind: trust.digest for kind, trust in trusts.items()} != dict(digests):
             refusals.refuse("authority-changed", directory.path)
@@ -295,9 +314,11 @@ def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt
 
 
 def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, refusals: Refusals) -> None:
-    """Refuse to add members while the existing members do not trust the new peer CA yet.
+    """Refuse to add members while the existing members do not trust a new peer CA that is not cross-signed.
 
     Members join before the existing members are restarted, so the new members' certificates would be rejected.
+
+    :raises PlanRefused: a host would join too early.
     """
     trust = trusts[PEERS]
     joining = [spec.host for spec in specs if not server_environment(observed[spec.host])]
@@ -310,7 +331,10 @@ def _refuse_required_names(
 ) -> None:
     """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
 
-    Both the desired settings and the current settings of members with other certificates are checked.
+    Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name. Both the desired settings and
+    the current settings of members with other certificates are checked. A single member is not checked.
+
+    :raises PlanRefused: a member would reject its peers.
     """
     for spec in specs if len(specs) > 1 else ():
         running = server_environment(observed[spec.host])
@@ -375,6 +399,7 @@ def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Director
     """Refuse the run because the directory lacks the cluster's CA or has a different CA.
 
     :param location: the words of the message that say where the cluster's CA was seen.
+    :raises PlanRefused: always.
     """
     state = "is missing from" if trusts is None else "is not the one in"
     aside = "" if trusts is None else f"move {directory.path} aside and "

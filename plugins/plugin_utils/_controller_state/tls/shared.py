@@ -73,6 +73,9 @@ def find_ca_directory(
     If the user has named the directory for this run, the cluster is recorded as its owner, unless the owner is in
     another inventory. Nothing is written in check mode.
 
+    The result also says whether the cluster must rotate a shared CA, and has a note on the consequences for
+    applications. For CAs in memory, ``path`` is returned as it is.
+
     :param path: the directory that ``etcd_tls_dir`` names.
     :param accepted: the contents of the CA files with which the members verify clients.
     :param open_directory: returns the ``Directory`` for a path.
@@ -98,7 +101,10 @@ def find_ca_directory(
         known_to_members = [chosen.authority]
 
     def accepts(directory: str) -> bool:
-        """Return whether the members use the client CA in a directory."""
+        """Return whether the members trust the client CA in a directory, and have a certificate from that CA.
+
+        If the user has named a directory that has CAs, only compare the client CAs of both directories.
+        """
         trust = _client_trust(open_directory(directory)) if known_to_members else None
         if trust is None or not _contains_ca(known_to_members, trust):
             return False
@@ -154,7 +160,12 @@ def _check_shared_ca(
 def _new_machines_note(
     path: str, cluster: NamedCluster, restored: Identity | None, open_directory: t.Callable[[str], Directory]
 ) -> str:
-    """Return a note on whether applications keep their certificates when a cluster has new machines, or ``""``."""
+    """Return a note on whether applications keep their certificates when a cluster has new machines, or ``""``.
+
+    A restored cluster whose directory has no CAs needs new certificates for its applications. A cluster that inherits
+    the CAs of an owner at other addresses keeps the certificates. There is no note for a cluster with data, or for a
+    directory that is not a default directory.
+    """
     if cluster.ids or not is_default(path, cluster):
         return ""
     if _client_trust(open_directory(path)) is None:

@@ -68,6 +68,8 @@ def refuse_split_pairs(specs: Specs, former: t.Sequence[UnmanagedCertificate], r
     """Refuse the run if it would overwrite a certificate that is in use, but not the matching key.
 
     etcd reads both files for each connection, so the server would stop accepting connections.
+
+    :raises PlanRefused: a certificate has a path that the collection writes to, and its key has another path.
     """
     directories = {spec.host: certificate_directory(spec.config_dir) for spec in specs}
     for certificate in former:
@@ -92,6 +94,8 @@ def refuse_rejected_certificates(
 
     :param trusts: the CAs that the members will trust, and that sign the new certificates.
     :param directory: the path of the CA directory, for messages.
+    :raises PlanRefused: a member has no CA file for peers, has a certificate from another CA than the signing CA,
+        trusts client CAs that ``trusts`` lacks, or would not accept the new peer certificates.
     """
     issued: dict[str, list[UnmanagedCertificate]] = {}
     accepted: dict[str, dict[str, None]] = {}

@@ -176,7 +176,11 @@ class Server(t.NamedTuple):
 
 
 def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
-    """Run all checks on a cluster's measured servers, and return the findings, the most urgent first."""
+    """Run all checks on a cluster's measured servers, and return the findings, the most urgent first.
+
+    Each server is checked for data in a container volume, open files, memory, CPU waits, package scripts and disk
+    latency. The cluster is checked for network latency, leader changes, lag, clocks, compaction, versions and settings.
+    """
     if not servers:
         return ()
     own = [(code, server.name, check(server)) for code, check in _SERVER_CHECKS.items() for server in servers]
@@ -237,7 +241,7 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
     writes since its start are used too.
 
     :param writes: what the message calls these writes.
-    :param limit: the acceptable 99th percentile in seconds.
+    :param limit: the acceptable 99th percentile in seconds. It is raised for a server that waits for a CPU.
     """
     before, after = server.performance.before, server.performance.after
     ever = Histogram.read(after.series, series)

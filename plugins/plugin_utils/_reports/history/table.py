@@ -40,7 +40,10 @@ def with_median_times(
 
 
 def format_history(result: Data, keys: t.Sequence[str], restore: str, *, values: bool = False, source: str = "") -> str:
-    """Format the history as a table for a terminal, followed by notes on gaps and on how to restore deleted keys.
+    """Format the history as a title and a table for a terminal, followed by notes.
+
+    The notes cover omitted changes, inexact times, gaps in the WAL, and how to restore deleted keys. Times are in the
+    controller's time zone, or in UTC if the zone's offset changes within the period.
 
     :param keys: the key prefixes that the user asked for.
     :param restore: the command that restores the cluster.
@@ -83,7 +86,11 @@ def _local_time(moment: float) -> dt.datetime:
 
 
 def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bool) -> list[str]:
-    """Return the table cells for one change. The time includes the date if the table covers ``several_days``."""
+    """Return the table cells for one change: the time, revision, description, users and members.
+
+    The time includes the date if the table covers ``several_days``, and is marked if it is inexact. The description
+    says if it is uncertain that the change was applied. ``values`` adds a cell with the value. Newlines are escaped.
+    """
     moment = dt.datetime.fromtimestamp(change["time"], zone)
     clock = f"{moment:%H:%M:%S}.{moment.microsecond // 100_000}"
     users, members = (" or ".join(each or "-" for each in change[name]) for name in ("users", "members"))
@@ -128,7 +135,8 @@ def _value_text(change: Data) -> str:
 def _restore_hint(changes: t.Sequence[Data], restore: str) -> list[str]:
     """Return a line with the command that restores the keys of the largest deletion, or an empty list without one.
 
-    The command does not overwrite existing keys that have the same prefix.
+    Only deletions with an exact time and a prefix without escapes count, and not the end of a lease. The command
+    restores the state just before the deletion, and does not overwrite existing keys that have the same prefix.
     """
     deleted = [
         change

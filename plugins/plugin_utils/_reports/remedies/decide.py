@@ -60,7 +60,11 @@ class Attempt:
 
 
 def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
-    """Return the remedies for the alerts of an Alertmanager notification. Unknown and resolved alerts are ignored."""
+    """Return the remedies for the alerts of an Alertmanager notification. Unknown and resolved alerts are ignored.
+
+    There is one remedy for each cluster and playbook. If an alert of a cluster needs an operator, that cluster only
+    gets manual remedies.
+    """
     names_by_cluster: dict[str, set[str]] = {}
     for alert in alerts:
         labels = alert["labels"]

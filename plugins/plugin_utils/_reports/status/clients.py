@@ -15,7 +15,7 @@ from ..._planner.connected import NameAddresses, count_unlisted, describe_client
 def summarize_clients(
     observed: t.Mapping[str, ObservedHost], absent: t.Iterable[str], name_addresses: NameAddresses
 ) -> str:
-    """Name the connected clients, and the hosts whose clients are unknown.
+    """Name the connected clients with their total number of connections, and the hosts whose clients are unknown.
 
     The result is an empty string if the clients of no server are known.
     """

@@ -38,7 +38,11 @@ def table(status: ClusterStatus, now: float = 0.0) -> str:
 
 
 def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
-    """Format one cluster: the title, alarms and findings, the table of members, and notes on problems and backups."""
+    """Format one cluster: the title, the remedies for alarms, the findings, the table of members, and notes.
+
+    The table has a column for the expiry of certificates if any member has a certificate. The notes cover the members'
+    problems, fencing, expiring certificates, clients, pending reboots, backups, database space and the last changes.
+    """
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
     if any(row.valid_until for row in status.rows):
@@ -82,7 +86,10 @@ def _parts_text(status: ClusterStatus) -> str:
 
 
 def _title(status: ClusterStatus) -> str:
-    """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members."""
+    """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members.
+
+    The headline also names the hosts for which it is unknown whether they are in this cluster.
+    """
     elsewhere = status.unidentified if status.id else ()  # these hosts may be in another cluster
     waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
     voting = [row for row in status.rows if row not in waiting]
@@ -113,6 +120,8 @@ def _standby_summary(rows: t.Sequence[Row]) -> str:
     """Summarize the standby members: how many are healthy, and how far they are behind the leader.
 
     Learners that run but do not respond have no leader, and are reported as cut off.
+
+    If no row is known to be a standby member, only name the rows as unobserved members without a vote.
     """
     healthy = [row for row in rows if row.healthy]
     lags = [row.lag for row in healthy if row.lag is not None]
@@ -131,7 +140,11 @@ def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
 
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
-    """Yield the lines about backups: failures, the newest snapshot, the repository and the restorable periods."""
+    """Yield the lines about backups: failures, the newest snapshot, the repository and the restorable periods.
+
+    Damaged backups and hosts whose backups are unknown get a line too. Without a snapshot, a line says that there is
+    none or that this is unknown, except for a cluster that has neither a schedule nor a quorum.
+    """
     if status.backup_failed:
         where = ", ".join(status.backup_failed)
         units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
@@ -179,7 +192,11 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
 
 
 def _why_quorum_unknown(rows: t.Sequence[Row]) -> str:
-    """Explain why it is unknown whether the cluster has a quorum."""
+    """Explain why it is unknown whether the cluster has a quorum.
+
+    The cluster may require authentication, and members may need ``become`` to be observed. If neither applies, the
+    reason is that hosts were not observed, or else that no member returns the member list.
+    """
     reasons = []
     if any(row.denied and row.version for row in rows):
         reasons.append("the cluster requires authentication")

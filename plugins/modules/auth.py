@@ -159,8 +159,12 @@ UserDiff = t.Dict[str, t.Any]
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
     """Bring the users and authentication to the desired state, and return the module's result with its ``diff``.
 
+    Each user has a role of the same name. Enabling authentication also creates root. With ``new_password``, the
+    password of the user that logs in is changed. Without ``state``, authentication stays enabled or disabled.
+
     :param check: called before authentication is enabled. It raises an error if the module could not log in afterwards.
-    :raises QuorumError: an option is invalid, or a request to etcd failed.
+    :raises QuorumError: an option is invalid, a user other than root tries to enable authentication, or a request to
+        etcd failed.
     """
     _validate(params["users"], params["user"])
     before = accounts.enabled()
@@ -221,6 +225,8 @@ def _converge_user(accounts: Accounts, options: t.Mapping[str, t.Any]) -> tuple[
 
     Returns the user's permissions before and after the change, for the diff. Each is ``None`` if the user does not
     exist at that time.
+
+    The second value also has the key ``login`` if the user was created or received a new password.
     """
     name = options["name"]
     desired = parse_permissions(options) if options["state"] == "present" else None
@@ -245,13 +251,17 @@ def _change_password(accounts: Accounts, user: str, password: str) -> None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Connect to etcd, converge authentication and users, and return the module's result."""
+    """Connect to etcd, enable or disable authentication, manage the listed users, and return the module's result.
+
+    If a password is given without a user, the module logs in as root.
+    """
     params = {**module.params}
     if params["password"]:
         params["user"] = params["user"] or ROOT
     connection = connection_from_params(params)
 
     def check() -> None:
+        """Raise ``Refused`` if an endpoint would reject the client certificate once authentication is enabled."""
         for endpoint in params["endpoints"]:
             check_certificate(endpoint, connection, transport=params["transport"])
 
@@ -260,6 +270,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     user = {
         "name": {"type": "str", "required": True},
         "password": {"type": "str", "no_log": True},

@@ -214,7 +214,11 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result."""
+    """Install the backup timer and the WAL archiver, or remove both if ``files`` is empty. Return the result.
+
+    Before the installation, verify that the configured etcdctl binary is trusted, and warn if backups cannot be stored
+    in the restic repository.
+    """
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
@@ -234,6 +238,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, ArgumentSpec(argument_spec()))
 
 

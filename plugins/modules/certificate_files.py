@@ -161,7 +161,15 @@ def validate_files(params: t.Mapping[str, t.Any]) -> None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Create the keys, write and remove certificates, correct the permissions, and return the module's result."""
+    """Create the keys, write and remove certificates, correct the permissions, and return the module's result.
+
+    The result has the public keys, and the content of the certificates in ``read``. A missing owner is created if
+    ``home`` is set. With ``read_only``, the directory is made writable by root only. If ``files`` is set, the metrics
+    of the certificates are written too.
+
+    :raises InvalidInput: an option is invalid, or the owner does not exist or cannot be set.
+    :raises Refused: another run has set up the instance since the plan was made.
+    """
     params = module.params
     validate_files(params)
     certificates = [*params["files"], *params["read"]]
@@ -216,6 +224,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "path": {"type": "path", "required": True},
         "keys": {"type": "list", "elements": "str", "default": [], "no_log": False},

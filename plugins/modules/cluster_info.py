@@ -315,6 +315,7 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
     """
 
     def look() -> dict[str, t.Any]:
+        """Observe the cluster once, assess its health, and build the module's result."""
         seen = observe()
         return build_result(assess_health(*seen), seen.observed)
 
@@ -328,7 +329,10 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Observe the cluster, wait for the condition in ``wait_for`` if it is set, and return the module's result."""
+    """Observe the cluster, wait for the condition in ``wait_for`` if it is set, and return the module's result.
+
+    :raises QuorumError: the condition was not met within ``wait_timeout`` seconds.
+    """
     params = module.params
     check_waits(params, "wait_timeout")
     if params["wait_for"]:
@@ -343,6 +347,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "cluster": {"type": "bool", "default": True},
         "wait_for": {"type": "str", "choices": ["quorum", "healthy", "complete"]},

@@ -153,7 +153,11 @@ def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Defragment the member if needed, record the change in ``config_dir``, and return the module's result."""
+    """Defragment the member if needed, record the change in ``config_dir``, and return the module's result.
+
+    The member first passes the quorum gate. If NOSPACE is raised, the options ``compact`` and ``disarm`` also compact
+    the history and disarm the alarm.
+    """
     params = module.params
     check_waits(params, "gate_timeout")
     connection = connection_from_params(params)
@@ -171,6 +175,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "data_dir": {"type": "path", "default": "/var/lib/etcd"},
         "config_dir": {"type": "path"},

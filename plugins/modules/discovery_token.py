@@ -209,6 +209,8 @@ def converge(
 ) -> Result:
     """Create, resize or remove the token, and return the module's result with its ``diff``.
 
+    With ``state=present``, the result also has the environment variables with which members use the token.
+
     :raises QuorumError: the token is already in use or cannot be created or removed, or the discovery service is not
         available.
     """
@@ -243,13 +245,14 @@ def _diff_side(observed: ObservedToken | None) -> Result:
 
 
 def act(module: AnsibleModule) -> Result:
-    """Connect to the discovery service, converge the token, and return the module's result."""
+    """Connect to the discovery service, create, resize or remove the token, and return the module's result."""
     params, connection = module.params, connection_from_params(module.params)
     with open_discovery_service(params, connection) as registry:
         return converge(registry, params, connection, check_mode=module.check_mode)
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "protocol": {"type": "str", "choices": list(PROTOCOLS), "default": "v3"},
         "token": {"type": "str", "no_log": False},

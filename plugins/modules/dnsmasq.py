@@ -236,6 +236,7 @@ class Host:
     """
 
     def __init__(self, module: AnsibleModule, *, root: str = "/") -> None:
+        """Set up the access to an existing dnsmasq, the dedicated service and ``/etc/resolv.conf``, without changes."""
         self._module = module
         self._params = module.params
         self._dry = module.check_mode
@@ -255,6 +256,7 @@ class Host:
         hosts: list[ContentChange] = []
 
         def write_hosts() -> None:
+            """Write the service's block to the hosts file, and add the change to ``hosts``."""
             hosts.append(self._write_hosts(params["hosts"]))
 
         added = self._existing.add(
@@ -301,7 +303,10 @@ class Host:
         return changes, removed.units
 
     def _write_hosts(self, lines: str) -> ContentChange:
-        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block."""
+        """Replace this service's block in the hosts file with ``lines``. An empty string removes the block.
+
+        A changed file also receives its default SELinux context. Return the content before and after.
+        """
         path = self._params["hosts_file"]
         before, after = write_block(path, self._params["service"], lines, check_mode=self._dry)
         if before != after and not self._dry:
@@ -316,7 +321,11 @@ class Host:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Serve or remove the DNS records, and return the module's result, including the state of the firewall."""
+    """Serve or remove the DNS records, and return the module's result.
+
+    The hosts file and, if requested, ``/etc/resolv.conf`` are updated or restored too. The result also reports whether
+    a firewall closes the DNS port. The firewall is not changed.
+    """
     if module.params["resolv_conf"] is not None:
         use_dnspython()
     host = Host(module)
@@ -332,6 +341,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

@@ -372,6 +372,9 @@ def argument_spec() -> ArgumentSpec:
 def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
     """Build the filter for changes from the module's options. Relative times such as ``2h`` count back from ``now``.
 
+    The default range is the last hour. Without ``kinds``, the filter selects only changes of keys if ``keys`` is set,
+    and otherwise everything except compactions.
+
     :raises InvalidInput: a time cannot be parsed, ``since`` is not before ``until``, or ``limit`` is less than 1.
     """
     try:
@@ -477,6 +480,10 @@ def iter_backup_sets(
 def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
     """Read the requested changes from the WAL archive, and return the module's result.
 
+    If the options name the service, its archiver is first restarted to archive the latest entries. If the local backups
+    have gaps, further backups are downloaded from the restic repository into a temporary directory. The result has up
+    to ``limit`` changes, and the gaps that remain.
+
     With the option ``entries``, return instead when this host's archive received those entries, and how much of the
     time range the archive covers.
 
@@ -527,6 +534,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

@@ -195,12 +195,14 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     engine, fetcher = Engine(params["engine"], module.run_command), UrlFetcher(_REGISTRY_TIMEOUT_SECONDS)
 
     def install() -> dict[str, t.Any]:
+        """Pull the image unless the engine has it or this is check mode, and build the module's result."""
         return build_result(desired, ensure(desired, engine, fetcher=fetcher, check_mode=module.check_mode))
 
     return in_background(install, lambda: f"pulls the image {desired.name}", params)
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "engine": {"type": "str", "choices": list(ENGINES), "required": True},
         "name": {"type": "str", "required": True},

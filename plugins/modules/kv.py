@@ -176,6 +176,9 @@ Result = t.Dict[str, t.Any]
 def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, check_mode: bool) -> Result:
     """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
 
+    A key is written only if its value differs, and only if no other client has changed it since it was read. After a
+    conflict, the write is retried. The result contains values only with ``show_values``.
+
     :raises QuorumError: the value cannot be stored, no server is available, or other clients kept changing the key.
     """
     if params["prefix"] or params["all_keys"]:
@@ -210,7 +213,7 @@ def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, chec
 
 
 def _new_value(params: t.Mapping[str, t.Any]) -> bytes | None:
-    """Return the bytes to store, or ``None`` if the key is to be deleted."""
+    """Return the option ``value`` as bytes, decoded with the option ``base64``, or ``None`` for ``state=absent``."""
     if params["state"] == "absent":
         return None
     return from_base64(params["value"]) if params["base64"] else to_bytes(params["value"])
@@ -254,7 +257,11 @@ def _prefix(params: t.Mapping[str, t.Any]) -> str:
 
 
 def _delete_prefix(clients: t.Sequence[Client], prefix: str, *, check_mode: bool) -> Result:
-    """Delete all keys that begin with ``prefix``, and return the module's result with their names and count."""
+    """Delete all keys that begin with ``prefix``, in batches, and return the module's result.
+
+    The result has the number of keys, but only the names of the first ``DELETE_BATCH_SIZE`` keys. Check mode deletes
+    nothing.
+    """
     keys = KeyRange.of_prefix(prefix.encode())
     page = _first_keys(clients, keys)
     if page.count and not check_mode:
@@ -292,11 +299,15 @@ def _delete_in_batches(clients: t.Sequence[Client], keys: KeyRange, page: KeyPag
 
 
 def _delete_at_once(clients: t.Sequence[Client], keys: KeyRange) -> None:
+    """Delete all keys of a range with a single request, through any server."""
     request_from_any(clients, lambda client: client.delete_range(keys))
 
 
 def _format_value(params: t.Mapping[str, t.Any], value: bytes | None) -> str | None:
-    """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8."""
+    """Return the value as a string for the result: Base64 with the option ``base64``, otherwise decoded as UTF-8.
+
+    ``None`` stays ``None``, and bytes that are not valid UTF-8 are replaced.
+    """
     if value is None:
         return None
     return base64.b64encode(value).decode("ascii") if params["base64"] else value.decode("utf-8", "replace")
@@ -306,6 +317,7 @@ def _diff(params: t.Mapping[str, t.Any], before: bytes | None, after: bytes | No
     """Build the diff of one key. Without ``show_values``, the diff contains only the sizes of the values."""
 
     def side(value: bytes | None, note: str = "") -> Result:
+        """Return ``{key: value}``, or the size and ``note`` instead of a hidden value. Return ``{}`` for ``None``."""
         if value is None:
             return {}
         if params["show_values"]:
@@ -324,6 +336,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "key": {"type": "str", "no_log": False},
         "value": {"type": "raw"},

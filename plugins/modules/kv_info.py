@@ -95,7 +95,12 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_from
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Read the key, or all keys with the prefix, and return the entries and their count as the module's result."""
+    """Read the key, or the keys with the prefix, and return the module's result.
+
+    The result has up to ``limit`` entries (0 means all), and the total number of matching keys.
+
+    :raises InvalidInput: the key is empty without ``prefix``, or ``limit`` is negative.
+    """
     params = module.params
     if not params["key"] and not params["prefix"]:
         raise InvalidInput("The key is empty.", remedy="Set key, or set prefix=true to read all keys.")
@@ -109,6 +114,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "key": {"type": "str", "required": True, "no_log": False},
         "prefix": {"type": "bool", "default": False},

@@ -135,6 +135,8 @@ def transfer_leadership(
 
     Both are the same member if no transfer is needed. With ``dry``, only predict the result.
 
+    :param to: the name or ID of the desired leader. If it is empty, the healthy voter with the least lag is chosen.
+    :param away_from: the name or ID of a member that must not be the leader.
     :raises QuorumError: there is no suitable member, or the transfer timed out.
     """
     waiting = Waiting("another leader", time.monotonic(), timeout)
@@ -193,6 +195,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {"to": {"type": "str"}, "away_from": {"type": "str"}, "wait_timeout": {"type": "float", "default": 10.0}}
     run_module(act, ArgumentSpec(own, connection_spec(), required_one_of=[["to", "away_from"]]))
 

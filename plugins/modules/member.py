@@ -236,7 +236,11 @@ def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Change the member list as requested, record a removal in ``config_dir``, and return the module's result."""
+    """Add, promote, update or remove the member under the cluster lock, and return the module's result.
+
+    A removal is recorded in the change log in ``config_dir``. The result has the new member list, and the
+    ``initial_cluster`` with which the member can join.
+    """
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])
@@ -269,6 +273,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

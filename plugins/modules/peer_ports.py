@@ -112,6 +112,8 @@ from ..module_utils._rollout.relay import PEER_PORT, blocked
 def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> None:
     """Check that this host can reach the peer port of each member in ``peers``, which maps host names to URLs.
 
+    A refused connection counts as reachable, because the member's server may not be running yet.
+
     :raises Refused: a port is blocked.
     :raises InvalidInput: a URL or the timeout is not valid.
     """
@@ -137,7 +139,12 @@ def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> Non
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result."""
+    """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result.
+
+    A slow disk only causes a warning.
+
+    :raises Refused: a peer port is blocked.
+    """
     params = module.params
     verify_ports(params["host"], params["peers"], params["timeout"])
     if not params["log_dir"]:
@@ -155,6 +162,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "host": {"type": "str", "required": True},
         "peers": {"type": "dict", "required": True},

@@ -132,6 +132,8 @@ def reconnect_members(module: AnsibleModule) -> list[str]:
     """Stop the server, update the peer URLs in the member list through a temporary server, and return the actions.
 
     Does nothing and returns an empty list if the member is healthy, because the cluster has then regained its quorum.
+
+    The server is not started again. Check mode only predicts the action.
     """
     params = module.params
     instance = instance_from_params(params)
@@ -195,6 +197,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error.
+
+    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
+    """
     run_module(with_controller_parser(act), argument_spec(), OSError)
 
 

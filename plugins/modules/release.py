@@ -284,7 +284,11 @@ def _source_warnings(desired: DesiredRelease, outcome: InstallResult) -> list[st
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Install the release unless it is installed, and return the result or the progress of the background job."""
+    """Install the release unless it is installed, and return the result or the progress of the background job.
+
+    Masked passwords in ``sources`` are restored from ``passwords_from``, and the passwords of all sources are hidden in
+    the output.
+    """
     known_urls = module.params["passwords_from"] or ()
     params = {**module.params, "sources": [with_password(url, known_urls) for url in module.params["sources"]]}
     mask(module, password_masks([*params["sources"], *re.split("[,|]", os.environ.get("GOPROXY", ""))]))
@@ -299,6 +303,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     )
 
     def install() -> dict[str, t.Any]:
+        """Download or build the release unless it is installed, and return the result with its warnings."""
         outcome = ensure(
             desired,
             fetcher=fetcher,
@@ -313,6 +318,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

@@ -157,6 +157,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "nameservers": {"type": "list", "elements": "str"},

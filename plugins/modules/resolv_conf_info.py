@@ -93,7 +93,10 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Read ``/etc/resolv.conf``, and return its settings and the program that manages it as the module's result."""
+    """Read ``/etc/resolv.conf``, and return its settings and the program that manages it as the module's result.
+
+    If the collection manages the file, the search domains and the options are those of the previous file.
+    """
     observed = host_resolv_conf(module).observe()
     return {
         **{name: getattr(observed, name) for name in ("kind", "target", "managed", "owner")},
@@ -105,6 +108,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, ArgumentSpec({}))
 
 

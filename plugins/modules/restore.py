@@ -356,8 +356,12 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
 def provide_snapshot(module: AnsibleModule) -> Result:
     """Obtain the snapshot to restore from the option ``source``, and return the module's result.
 
-    Implements ``state=provided``. The snapshot is copied to ``copy_to`` if that is set. With ``keep``, a snapshot that
-    was built here stays next to the data directory.
+    Implements ``state=provided``. The source is an existing file, the member's data, the WAL archive or the restic
+    repository. The snapshot is copied to ``copy_to`` if that is set. With ``keep``, a snapshot that was built here
+    stays next to the data directory.
+
+    If the source is the staged data of an interrupted restore, that data is first moved into place. In that case, or if
+    binaries are missing, check mode only warns and builds no snapshot.
     """
     params = module.params
     if params["source"] == "file":
@@ -391,7 +395,12 @@ def provide_snapshot(module: AnsibleModule) -> Result:
 def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Result:
     """Build the snapshot in ``file`` from the member's data, the restic repository or the local WAL archive.
 
-    Returns the fields ``snapshot`` and ``progress`` of the module's result, as far as they apply to the source.
+    For the repository, the snapshot's cluster IDs are written next to ``file``. For the local archive, the archiver is
+    first restarted to archive the latest entries, if they are needed. Returns the fields ``snapshot`` and ``progress``
+    of the module's result, as far as they apply to the source.
+
+    :raises InvalidInput: the source is restic, but no repository is configured.
+    :raises Refused: with ``complete``, the local archive is outdated, or an ended timeline goes further.
     """
     began, params = time.time(), module.params
     cluster, moment = params["cluster"], params["moment"]
@@ -572,8 +581,14 @@ def _remove_kept_snapshot(kept: str) -> None:
 def prepare_data(module: AnsibleModule) -> Result:
     """Restore the snapshot into a staging directory next to the data directory, and return the module's result.
 
-    Implements ``state=prepared``. With the option ``size``, only check the free space. In check mode, the staging
-    directory is removed again.
+    Implements ``state=prepared``. A missing service user is created, and a base snapshot for point-in-time recovery is
+    staged too. With ``rehearse``, etcd is first started with the snapshot as a test. With ``keep``, the snapshot is the
+    file that ``state=provided`` has kept, which is removed afterwards. With ``size``, only the free space is checked,
+    and nothing is restored.
+
+    In check mode or after a failure, the staging directory is removed again.
+
+    :raises QuorumError: an option is missing, the snapshot is damaged or exceeds the quota, or the disk is too full.
     """
     params = module.params
     data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
@@ -617,7 +632,9 @@ def prepare_data(module: AnsibleModule) -> Result:
 def place_data(module: AnsibleModule) -> Result:
     """Stop the server, move its data aside, move the staged data into place, and return the module's result.
 
-    Implements ``state=placed``. First waits for a limited time until the members in ``stop_after`` have stopped.
+    Implements ``state=placed``. First waits up to 10 seconds until the URLs in ``stop_after`` accept no connections.
+    The staged base snapshot is moved into the backup directory. The server is not started, and check mode changes
+    nothing.
     """
     params = module.params
     if module.check_mode:
@@ -634,7 +651,8 @@ def place_data(module: AnsibleModule) -> Result:
 def verify_restored_cluster(module: AnsibleModule) -> Result:
     """Check that the restored cluster accepts writes and that its members have the same data. Return the result.
 
-    Implements ``state=verified``.
+    Implements ``state=verified``. The alarms of members that no longer exist are disarmed. Large databases are not
+    compared, and check mode checks nothing.
 
     :raises Refused: the restored cluster rejects the login, because the users were restored too.
     """
@@ -669,7 +687,10 @@ STATES: dict[str, t.Callable[[AnsibleModule], Result]] = {
 
 
 def act(module: AnsibleModule) -> Result:
-    """Run the restore step that ``state`` selects, and return the module's result."""
+    """Run the restore step that ``state`` selects, and return the module's result.
+
+    Every step except ``listed`` holds the lock of the instance.
+    """
     if module.params["state"] == "listed":
         return list_backups(module)
     with lock_instance(module):
@@ -677,6 +698,10 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error.
+
+    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
+    """
     run_module(with_controller_parser(act), argument_spec(), shutil.Error, OSError)
 
 

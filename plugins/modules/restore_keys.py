@@ -222,8 +222,9 @@ def argument_spec() -> ArgumentSpec:
 def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
     """Yield the path of the snapshot from which the keys are read.
 
-    With the option ``moment``, the snapshot is a temporary file that is built from the WAL archive. With ``discard``,
-    the file in the option ``snapshot`` is removed on exit.
+    With the option ``moment``, the snapshot is a temporary file that is built from the WAL archive, and the backup
+    directory stays locked until exit. If ``service`` is set, its archiver is first restarted to archive the latest
+    entries. With ``discard``, the file in the option ``snapshot`` is removed on exit.
 
     :raises SnapshotError: the point in time cannot be restored.
     """
@@ -246,7 +247,11 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterato
 
 
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> Restored:
-    """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed."""
+    """Write the keys with the requested prefixes from the snapshot to the cluster, and return what was changed.
+
+    Missing keys are created. The option ``overwrite`` also resets changed keys, and ``delete`` deletes keys that the
+    snapshot does not have. Check mode writes nothing.
+    """
     prefixes = distinct_prefixes(params["prefixes"])
     with source_snapshot(params, run) as snapshot, open_database(snapshot) as database, connected(
         params["endpoints"], connection_from_params(params), params["transport"]
@@ -280,6 +285,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

@@ -115,6 +115,8 @@ from ..module_utils._module_support.argspec import ArgumentSpec, connection_from
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Create, update or remove the etcd role, and return the module's result with its ``diff``.
 
+    The role keeps its existing permissions if ``append`` is set or ``permissions`` is omitted.
+
     :raises QuorumError: a key range is invalid, or a request to etcd failed.
     """
     name, permissions = params["name"], params["permissions"]
@@ -135,12 +137,13 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Connect to etcd, converge the role, and return the module's result."""
+    """Connect to etcd, create, update or remove the role, and return the module's result."""
     with open_accounts(module.params, connection_from_params(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "name": {"type": "str", "required": True},
         "permissions": {

@@ -513,6 +513,9 @@ def server_spec() -> ArgumentSpec:
 def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     """Build the update request from the module's options.
 
+    Settings are converted to strings, and ``bootstrap_secrets`` are merged into the bootstrap settings. The action
+    ``settle`` is an alias of ``sync_files``, and the phase ``start`` implies ``simultaneous``.
+
     :raises InvalidInput: ``bootstrap_environment`` was derived from a result in which Ansible has masked a password.
     """
     bootstrap = params["bootstrap_environment"]
@@ -563,10 +566,14 @@ def _diff_text(value: t.Any) -> str:
 
 
 def update(module: AnsibleModule) -> UpdateResult:
-    """Correct unsafe paths and bring the server to the requested state, while holding the instance's lock."""
+    """Correct unsafe paths and bring the server to the requested state, while holding the instance's lock.
+
+    The change is recorded in ``changes.log``.
+    """
     context = _module_context(module)
 
     def correct_and_update() -> UpdateResult:
+        """Correct unsafe paths, carry out the requested operation, and return the actions of both."""
         corrections = _correct_paths(module, context)
         result = _update(module, context)
         result.actions[:0] = corrections
@@ -578,8 +585,9 @@ def update(module: AnsibleModule) -> UpdateResult:
 def _correct_paths(module: AnsibleModule, context: Context) -> list[str]:
     """Protect the instance's paths from changes by other users, and return the actions taken.
 
-    This runs before the update uses anything in these paths. It does nothing for the states that only stop or start the
-    server, or for an instance that the collection has not set up and is not going to start.
+    This runs before the update uses anything in these paths. With ``state=started``, the paths include the release and
+    the data directories. With ``absent`` and ``unadopted``, only the configuration of an instance that the collection
+    has set up is corrected. The other states correct nothing.
     """
     params, files = module.params, context.files
     paths = InstancePaths(params["config_dir"], params["owner"])
@@ -601,6 +609,8 @@ def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: 
 
     The paths come from the environment of the server's process, which a compromised server can change.
 
+    Missing directories are skipped, and nothing is checked if the module is not root.
+
     :raises Refused: a directory belongs to another user.
     """
     for directory in directories:
@@ -620,7 +630,14 @@ def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     """Carry out the operation that ``state`` selects, and return its result.
 
-    :raises Refused: with ``state=absent``, the data has changed since the plan was made.
+    * ``started``: update the server, with the digests of its startup files in its environment, and then its fencing.
+    * ``stopped``: stop the server.
+    * ``unadopted``: return the server to its previous unit, and remove the backup schedule.
+    * ``away`` and ``back``: drain the server, or return it to service.
+    * ``absent``: remove the backup schedule, and decommission the server. Its data is moved aside, or deleted with
+      ``delete_data``.
+
+    :raises Refused: with ``state=absent``, the data has changed since the plan was made, or belongs to another user.
     """
     params = module.params
     if params["state"] == "started":
@@ -701,9 +718,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     check_waits(params, "gate_timeout", "start_timeout")
 
     def work() -> dict[str, t.Any]:
+        """Bring the server to the requested state, and build the module's result."""
         return build_result(update(module))
 
     def progress() -> str:
+        """Describe how much of its data the member has copied, or return an empty string if no copy is running."""
         copied = describe_progress(os.path.join(params["config_dir"], PREVIOUS))
         return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
 
@@ -717,6 +736,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error.
+
+    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
+    """
     run_module(with_controller_parser(act), server_spec())
 
 

@@ -1408,7 +1408,12 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Observe the etcd instance on this host, and return the observed state as the module's result."""
+    """Observe the etcd instance on this host, and return the observed state as the module's result.
+
+    With ``any_service``, the host's only running server is observed, whatever its service name. Options add the state
+    of backups and the firewall, a performance measurement, and whether the gRPC client is missing. An unreadable
+    process or unreadable backups cause a warning.
+    """
     params, run = module.params, module.run_command
     instance = instance_from_params(params)
     require_responsive([instance.config_dir, instance.data_dir, params["wal_dir"], instance.release_dir])
@@ -1456,6 +1461,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error.
+
+    Configuration files that this host cannot parse are returned with the error, for the controller to parse.
+    """
     own = {
         "any_service": {"type": "bool", "default": False},
         "version": {"type": "str"},

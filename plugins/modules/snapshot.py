@@ -250,6 +250,8 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
 
     Depending on the options, also remove old snapshots, store the snapshot in a restic repository, write its metrics,
     and copy it for the controller to fetch. If restic fails, the result is marked as failed.
+
+    Check mode only verifies the directory, and that the point in time can be restored.
     """
     params = module.params
     try:
@@ -291,6 +293,7 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``run``, and exit with its result or error."""
     own = {
         "prove": {"type": "bool", "default": True},
         "moment": {"type": "str"},

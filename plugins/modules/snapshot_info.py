@@ -119,9 +119,9 @@ def restorable_ranges(path: str, cluster: str) -> list[dict[str, t.Any]]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """List the snapshots, verify their checksums if requested, and return the module's result.
+    """List the snapshots and the time ranges that can be restored, and return the module's result.
 
-    :raises DataError: a snapshot is damaged.
+    :raises DataError: with ``verify``, the checksum of a snapshot does not match.
     """
     path, cluster = module.params["path"], module.params["cluster"]
     listed_snapshots = list_snapshots(path, cluster)
@@ -140,6 +140,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "path": {"type": "path", "default": "/var/backups/etcd"},
         "cluster": {"type": "str", "default": ""},

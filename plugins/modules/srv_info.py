@@ -323,7 +323,10 @@ POLL_INTERVAL_SECONDS = 0.5
 
 
 def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
-    """Convert the option ``expected`` to a list of expected members."""
+    """Convert the option ``expected`` to a list of expected members.
+
+    A host name loses its trailing dot, and ``client_scheme`` defaults to ``scheme``.
+    """
     return [
         fill(
             Expected,
@@ -358,6 +361,7 @@ def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]
     """Build the module's result from the observed records and the verdict on them."""
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
+        """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""
         host = resolved.host
         return {
             "name": f"_{resolved.record.service}._tcp.{observed.domain}",
@@ -395,7 +399,13 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Query and verify the SRV records, wait for correct records if requested, and return the module's result."""
+    """Query and verify the SRV records, wait for correct records if requested, and return the module's result.
+
+    Incorrect records are only reported, unless ``wait`` is set.
+
+    :raises InvalidInput: a timeout is invalid, or a resolver is not an IP address.
+    :raises QuorumError: with ``wait``, the records are still incorrect after ``wait_timeout`` seconds.
+    """
     params = module.params
     check_waits(params, "wait_timeout")
     check_timeout(params["timeout"])
@@ -407,6 +417,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     system = params["resolvers"] is None if params["system"] is None else params["system"]
 
     def observe_once() -> dict[str, t.Any]:
+        """Query the given resolvers or the host's nameservers once, verify the records, and build the result."""
         addresses = nameservers() if params["resolvers"] is None else params["resolvers"]
         observed = observe(
             params["domain"],
@@ -422,6 +433,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     scheme = {"type": "str", "choices": ["http", "https"]}
     own = {
         "domain": {"type": "str", "required": True},

@@ -95,7 +95,11 @@ from ..module_utils._module_support.argspec import (
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Promote the members in ``coming``, remove the members in ``leaving``, and return the module's result."""
+    """Promote the members in ``coming``, remove the members in ``leaving``, and return the module's result.
+
+    The changes are made under the cluster lock. If the leader is leaving, it first transfers the leadership. Check mode
+    reports only the first change.
+    """
     params = module.params
     check_waits(params, "wait_timeout")
     require_endpoints(params["endpoints"])
@@ -112,6 +116,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     ids = {"type": "list", "elements": "str", "required": True}
     own = {"coming": ids, "leaving": ids, "wait_timeout": {"type": "float", "default": 60.0}}
     run_module(act, ArgumentSpec(own, connection_spec()))

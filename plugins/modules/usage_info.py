@@ -221,6 +221,7 @@ def _build_result(summary: Summary, leases: int, size: int, free: int, *, withou
     """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``."""
 
     def shown(usage: Usage) -> Result:
+        """Return the usage as a dict, without the fields named in ``without``."""
         return {name: value for name, value in dataclasses.asdict(usage).items() if name not in without}
 
     result = {
@@ -244,6 +245,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     run_module(act, argument_spec())
 
 

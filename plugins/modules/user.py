@@ -145,6 +145,9 @@ def login_connection(params: t.Mapping[str, t.Any]) -> Connection:
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Create, update or remove the etcd user, and return the module's result with its ``diff``.
 
+    The user keeps its existing roles if ``append`` is set or ``roles`` is omitted. With ``update_password=on_create``,
+    an existing user keeps its password.
+
     :raises QuorumError: the options contradict each other, or a request to etcd failed.
     """
     name, password = params["name"], params["password"]
@@ -175,12 +178,13 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Connect to etcd, converge the user, and return the module's result."""
+    """Connect to etcd, create, update or remove the user, and return the module's result."""
     with open_accounts(module.params, login_connection(module.params), dry=module.check_mode) as accounts:
         return converge(accounts, module.params)
 
 
 def main() -> None:
+    """Parse the module's options, run ``act``, and exit with its result or error."""
     own = {
         "name": {"type": "str", "required": True},
         "password": {"type": "str", "no_log": True},

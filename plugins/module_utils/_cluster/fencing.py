@@ -100,6 +100,10 @@ def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str
     """Return why a voter must not start while its cluster is down (rule 3), or an empty string if it may start.
 
     The reason is another restore of the cluster that may be in use, or an unknown server at a current member's address.
+
+    The result is always empty for a learner, or if an answer shows that the member's own cluster has quorum. Clusters
+    with a previous ID of this cluster are ignored. An unknown server counts only if the member has served with its
+    data.
     """
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:
@@ -118,7 +122,11 @@ def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str
 
 
 def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterator[str]:
-    """Describe each answer that shows a split brain, or from which the member cannot tell whether there is one."""
+    """Describe each answer that shows a split brain, or from which the member cannot tell whether there is one.
+
+    The cases are a server that cannot be identified, an unrelated cluster at a current member's address, an older
+    restore of the cluster that still has quorum, and a current member whose address cannot be resolved.
+    """
     for answer in answers:
         is_unrelated = bool(answer.cluster_id) and not is_related(member.cluster_id, answer.cluster_id)
         if answer.rejection or (is_unrelated and answer.peer.is_listed):

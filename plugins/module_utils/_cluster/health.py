@@ -50,6 +50,7 @@ class MemberHealth:
 
     @property
     def label(self) -> str:
+        """The name for messages, or the ID if the member has no name."""
         return self.name or self.id
 
     @property
@@ -276,7 +277,9 @@ def _problems(
 ) -> t.Iterator[str]:
     """Yield a sentence for each problem of the cluster, with the most serious problem first.
 
-    ``listed`` is whether the member list is known.
+    The problems are endpoints of another cluster, a missing quorum, a member list that is not ``linearizable``, alarms,
+    members that were never started or not checked, and the errors of the endpoints. ``listed`` is whether the member
+    list is known.
     """
     for endpoint in observed:
         if endpoint.status is not None and endpoint.status.cluster_id != now.cluster_id:

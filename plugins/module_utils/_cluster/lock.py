@@ -23,8 +23,8 @@ from .._core.errors import ClientError
 KEY = b"/quorum.etcd/turn"
 TTL_SECONDS = 10
 RENEW_INTERVAL_SECONDS = 3.0
-CALL_TIMEOUT_SECONDS = 1.5  # timeout of one request, in seconds
-LOCK_HELD_REMEDY = f"Run again later. The lock of a killed run expires after {TTL_SECONDS} s."  # the remedy
+CALL_TIMEOUT_SECONDS = 1.5  # for one request
+LOCK_HELD_REMEDY = f"Run again later. The lock of a killed run expires after {TTL_SECONDS} s."
 
 
 class Lock:
@@ -53,6 +53,7 @@ class Lock:
         """Do nothing. Call ``take`` inside the block to acquire the lock."""
 
     def __exit__(self, *_error: object) -> None:
+        """Release the lock if this run has acquired it. Exceptions are not suppressed."""
         self.release()
 
     def take(self, clients: t.Sequence[Client]) -> str:
@@ -80,9 +81,10 @@ class Lock:
         self._leases, self._revision = [], 0
 
     def _claim(self) -> str:
-        """Write the lock key with a fresh lease if the lock is free, has expired, or belongs to this run.
+        """Write the lock key if the lock is free, has expired, or belongs to this run.
 
-        Return an empty string on success, otherwise the current holder.
+        A new lease is granted unless the last lease is only a few seconds old, and the previous lease is revoked after
+        the write. Return an empty string on success, otherwise the current holder.
         """
         self._tried = self._monotonic()
         if not self._leases or self._tried - self._granted >= RENEW_INTERVAL_SECONDS:

@@ -35,7 +35,7 @@ from .health import ClusterHealth, MemberHealth, assess_health
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member_step import DesiredMember, MemberChange, decide, explain, find, too_old_to_promote, versions_text
 
-CHECK_TIMEOUT_SECONDS = 1.5  # seconds, for one request of a check
+CHECK_TIMEOUT_SECONDS = 1.5  # for one request of a check
 CALL_TIMEOUT_SECONDS = 5.0  # for one change; after a timeout, another server is tried
 FIRST_PAUSE_SECONDS, MAX_PAUSE_SECONDS = 0.1, 0.5
 MAX_CHANGES = 2  # removing the leader takes a leadership transfer and the removal
@@ -120,6 +120,11 @@ class _Reconciler:
 
         Return a ``MemberResult`` if the member is reconciled, an error that describes a temporary obstacle, or ``None``
         if etcd has accepted a change and another attempt must follow.
+
+        The cluster lock is acquired before a change. A dry run returns the predicted result instead, and raises an
+        obstacle that waiting may not remove.
+
+        :raises QuorumError: the obstacle is permanent.
         """
         try:
             now, members = self._observe()
@@ -203,6 +208,7 @@ class _Reconciler:
         """Request the member list again from the healthy endpoints, and return the first list.
 
         :raises _NoMemberList: no endpoint has returned the list. The message says why.
+        :raises ClientError: the user may not read the list.
         """
         problem: ClientError | None = None
         for endpoint in observed_cluster.observed:

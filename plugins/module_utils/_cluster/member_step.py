@@ -40,6 +40,7 @@ class DesiredMember:
 
     @property
     def label(self) -> str:
+        """The member's ID for messages, or its comma-separated peer URLs if no ID is set."""
         return self.id or ", ".join(self.peer_urls)
 
 
@@ -67,6 +68,8 @@ DONE = MemberChange("done")
 
 def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     """Build the desired state from the options of the ``member`` module.
+
+    The ID is normalized. The peer URLs lose trailing slashes, duplicates and empty strings.
 
     :raises InvalidInput: the ID or a URL is not valid, or both are missing.
     """
@@ -107,9 +110,13 @@ def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
 def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
     """Return the next change that brings the member closer to its desired state, or ``done`` or ``wait``.
 
+    The change adds a missing member, updates its peer URLs, promotes a learner, or removes the member, after a
+    leadership transfer if it is the leader.
+
     :param now: the cluster's health, based on its linearizable member list.
     :param confirmed: the member's server is healthy, and has just reported the member's ID.
-    :raises Refused: the desired state cannot be reached, and waiting would not help.
+    :raises Refused: the desired state cannot be reached, and waiting would not help. For example, a voter cannot be
+        demoted, and ``unless_healthy`` forbids the removal of a healthy member.
     """
     member = find(desired, now.rows)
     if desired.state == "absent":
@@ -208,6 +215,8 @@ def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> Membe
 def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return ``update`` to change the peer URLs, or ``wait`` until the cluster keeps its quorum without the member.
 
+    With ``allow_downtime``, there is no wait.
+
     :raises Refused: another member has one of the URLs, or a bug in etcd would promote the learner.
     """
     for row in now.rows:
@@ -282,6 +291,9 @@ def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
 
 def explain(reason: str, desired: DesiredMember, now: ClusterHealth) -> tuple[str, str] | None:
     """Return an explanation and a remedy for a temporary rejection by etcd, or ``None`` for a permanent rejection.
+
+    The temporary rejections are an unhealthy cluster, too many learners, a learner that has not caught up, and a member
+    list or leader that has changed in the meantime.
 
     :param reason: etcd's own message.
     """

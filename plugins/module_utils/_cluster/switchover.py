@@ -39,6 +39,7 @@ class VoteChange(t.NamedTuple):
     member: Member
 
     def __str__(self) -> str:
+        """Describe the step, such as ``promote n4``, ``remove n1`` or ``n4 leads``."""
         return f"{self.member.label} leads" if self.kind == "lead" else f"{self.kind} {self.member.label}"
 
 
@@ -80,6 +81,8 @@ class Switchover:
         ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
         ``dry``, change nothing, and return only the first change.
 
+        Temporary failures are retried. If a leadership transfer fails, the next coming member is tried.
+
         :raises Refused: the switchover cannot start, or has not finished in time. Completed changes are kept.
         """
         members, leader, clients = self._begin(timeout, dry=dry)
@@ -113,7 +116,9 @@ class Switchover:
     def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
         """Wait until the switchover can start, and acquire the cluster lock. With ``dry``, only check once.
 
-        Return the member list, the leader's ID, and a client for each member by ID.
+        The switchover needs a leader, no alarms, and coming members that are healthy and have caught up. The call then
+        pauses for ``MIN_CONNECTED_SECONDS`` and checks again. If the leaving members have already lost their majority,
+        only a leader is needed. Return the member list, the leader's ID, and a client for each member by ID.
 
         :raises Refused: an obstacle remains after ``timeout`` seconds.
         """

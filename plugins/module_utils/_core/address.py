@@ -92,6 +92,8 @@ def unreachable_reason(host: str, *, alone: bool = False) -> str:
 
     Only the string is examined: nothing is resolved or contacted.
 
+    The reasons are an invalid name, a wildcard, multicast or IPv6 link-local address, and a loopback address.
+
     :param alone: all members are on the same machine, so a loopback address is acceptable.
     """
     ip = parse_ip(host)

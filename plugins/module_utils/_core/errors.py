@@ -26,6 +26,7 @@ class QuorumError(Exception):
         self.details = details
 
     def __str__(self) -> str:
+        """Return the message, followed by the remedy if there is a remedy."""
         return f"{self.message} {self.remedy}".rstrip()
 
 
@@ -57,6 +58,7 @@ class ClientError(QuorumError):
     """A request to etcd failed. ``endpoint`` is the server's URL."""
 
     def __init__(self, message: str, *, endpoint: str = "", remedy: str = "", **details: t.Any) -> None:
+        """Store ``endpoint`` both as an attribute and in ``details``."""
         super().__init__(message, remedy=remedy, endpoint=endpoint, **details)
         self.endpoint = endpoint
 

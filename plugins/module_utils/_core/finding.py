@@ -14,18 +14,18 @@ import typing as t
 
 # The thresholds come from https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning. The clock difference is
 # the value at which etcd itself logs a warning. The alerts and the dashboard in playbooks/files use the same values.
-MAX_WAL_WRITE_SECONDS = 0.01  # the 99th percentile of WAL writes, in seconds
-MAX_COMMIT_SECONDS = 0.025  # the 99th percentile of database commits, in seconds
-MAX_ROUND_TRIP_SECONDS = 0.1  # seconds, the default of heartbeat-interval
-LEADER_CHANGES_PER_HOUR = 3  # per hour
+MAX_WAL_WRITE_SECONDS = 0.01  # for the 99th percentile of WAL writes
+MAX_COMMIT_SECONDS = 0.025  # for the 99th percentile of database commits
+MAX_ROUND_TRIP_SECONDS = 0.1  # the default of heartbeat-interval
+LEADER_CHANGES_PER_HOUR = 3
 MAX_LAG_ENTRIES = 100  # raft entries behind an earlier reading of the leader
-MAX_CLOCK_DIFFERENCE_SECONDS = 1.0  # seconds
-MAX_HISTORY_REVISIONS = 100_000  # revisions
+MAX_CLOCK_DIFFERENCE_SECONDS = 1.0
+MAX_HISTORY_REVISIONS = 100_000
 MAX_OPEN_FILES_SHARE = 0.8  # fraction of the limit
 MAX_MEMORY_SHARE = 0.9  # fraction of the limit
 MAX_CPU_WAIT_SHARE = 0.5  # fraction of etcd's runnable time that it spends waiting for a CPU
 
-_IGNORED_CPU_WAIT_SECONDS = 0.1  # of waiting for a CPU that are always acceptable
+_IGNORED_CPU_WAIT_SECONDS = 0.1  # a wait for a CPU up to this long is always acceptable
 # Write latencies include the time spent waiting for a CPU, so their limits rise by this factor if CPUs are busy.
 _CPU_STARVATION_FACTOR = 5
 
@@ -86,6 +86,7 @@ class Finding:
     remedy: str
 
     def __str__(self) -> str:
+        """Format the finding as ``SUBJECT: REASON. REMEDY [CODE]``."""
         return f"{self.subject}: {self.reason}. {self.remedy} [{self.code}]"
 
 

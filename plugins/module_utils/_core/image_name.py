@@ -34,6 +34,9 @@ class ImageName(t.NamedTuple):
     def parse(cls, text: str, *, tag: str = "latest") -> ImageName:
         """Parse a full or short image name, using ``tag`` if the name has no tag.
 
+        A short name is expanded as Docker does: the registry is ``docker.io``, and a name with one part is in
+        ``library/``.
+
         :raises ValueError: the name is not valid.
         """
         match = _NAME.match(text)
@@ -72,4 +75,5 @@ class ImageName(t.NamedTuple):
         return str(version) if version is not None else ""
 
     def __str__(self) -> str:
+        """Return ``REPOSITORY:TAG``, followed by ``@DIGEST`` for a pinned image."""
         return f"{self.tagged}@{self.digest}" if self.digest else self.tagged

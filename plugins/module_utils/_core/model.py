@@ -151,6 +151,7 @@ class Space:
         return 0 if self.quota < 0 else 100 * self.size // self.limit
 
     def __str__(self) -> str:
+        """Format the size and the quota in effect, such as ``1.5 GiB of 2.0 GiB``."""
         return f"{size_text(self.size)} of {size_text(self.limit)}"
 
 
@@ -240,6 +241,7 @@ class Supervisor:
     ports: t.Optional[t.Dict[str, t.Tuple[str, ...]]] = None
 
     def __str__(self) -> str:
+        """Format the supervisor as ``KIND (NAME)``."""
         return f"{self.kind} ({self.name})"
 
 
@@ -336,6 +338,7 @@ class DataMove:
     problem: str = ""
 
     def __str__(self) -> str:
+        """Format the move as ``PATH to TARGET``, followed by the size if the data is copied."""
         how = f" (copies {size_text(self.size)})" if self.copied else ""
         return f"{self.path} to {self.target}{how}"
 
@@ -569,7 +572,11 @@ def server_version(
     files: ObservedFiles,
     releases: t.Iterable[ObservedRelease],
 ) -> t.Optional[Version]:
-    """Return the etcd version that is running, or that would start. Return ``None`` if the version is unknown."""
+    """Return the etcd version that is running, or that would start. Return ``None`` if the version is unknown.
+
+    The version comes from the server's response, else from the observed release that runs or is linked, else from the
+    name of that release's directory.
+    """
     if local is not None and local.versions is not None:
         return Version.parse_or_none(local.versions.server)
     current = process.release if process is not None else files.release or ""
@@ -591,6 +598,7 @@ class ValidationError:
     remedy: str = ""
 
     def __str__(self) -> str:
+        """Format the error as ``SUBJECT: PROBLEM``, followed by the remedy if there is a remedy."""
         return f"{self.subject}: {self.problem}" + (f" {self.remedy}" if self.remedy else "")
 
 
@@ -603,6 +611,7 @@ class Change:
     after: t.Optional[str]
 
     def __str__(self) -> str:
+        """Format the change as ``KEY: BEFORE → AFTER``, with ``(none)`` for an unset value."""
         return f"{self.key}: {'(none)' if self.before is None else self.before} → " + (
             "(none)" if self.after is None else self.after
         )

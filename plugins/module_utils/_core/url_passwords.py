@@ -23,6 +23,9 @@ def with_password(url: str, known_urls: t.Iterable[object]) -> str:
     """Return a masked URL with the password that one of the known URLs has for the same user and server.
 
     The paths may differ, because they may contain the version.
+
+    A known URL with the same path is preferred. The URL is returned unchanged if it is not masked, or if no known URL
+    matches.
     """
     if url_password(url) != _MASK:
         return url

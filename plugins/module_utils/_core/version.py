@@ -44,4 +44,5 @@ class Version(t.NamedTuple):
         return f"{self.major}.{self.minor}"
 
     def __str__(self) -> str:
+        """Format the version as ``3.6.16``, without a leading ``v``."""
         return f"{self.major}.{self.minor}.{self.patch}"

@@ -155,11 +155,12 @@ class UpdateRequest:
 
     @property
     def wal_dir(self) -> str | None:
+        """The separate WAL directory in ``ETCD_WAL_DIR``, or ``None`` if that variable is unset or empty."""
         return self.environment.get("ETCD_WAL_DIR") or None
 
     @property
     def gate(self) -> GateRequest:
-        """The request for the quorum gate, derived from this request."""
+        """The request for the quorum gate, with the member's name and local client URL taken from ``environment``."""
         name = self.environment.get("ETCD_NAME", "this member")
         return fill(GateRequest, vars(self), name=name, url=local_url(self.environment))
 
@@ -187,6 +188,7 @@ class UpdateResult:
 
     @property
     def changed(self) -> bool:
+        """Whether any action was recorded. Pending ``changes`` alone do not count."""
         return bool(self.actions)
 
 
@@ -222,7 +224,10 @@ class Servers:
         return clients
 
     def observe(self, url: str) -> ObservedEndpoint:
-        """Check one server. If no client can be created for the URL, the result is marked as ``denied``."""
+        """Query one server for its health, versions, status, members and alarms, and return the responses.
+
+        If no client can be created for the URL, the result is unhealthy and marked as ``denied``.
+        """
         try:
             client = self.client(url)
         except InvalidInput as error:

@@ -55,7 +55,8 @@ def _is_full(status: Status) -> bool:
 def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode: bool) -> UpdateResult:
     """Defragment the member after the quorum gate, if it has enough free space to reclaim or NOSPACE is raised.
 
-    If NOSPACE is raised, also compact the history first and disarm the alarm afterwards, as the request specifies.
+    Abandoned copies of the database are removed first. If NOSPACE is raised, also compact the history before and disarm
+    the alarm afterwards, as the request specifies. Return the actions, which check mode only predicts.
 
     :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
     :raises ClientError: the member does not answer, or rejects a request.
@@ -95,7 +96,10 @@ def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -
 
 
 def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, result: UpdateResult) -> None:
-    """Wait at the quorum gate, then defragment the member while renewing the cluster lock."""
+    """Wait at the quorum gate, then defragment the member while renewing the cluster lock.
+
+    If the member is the leader, the gate transfers the leadership. The lock is released afterwards.
+    """
     gate = Gate(access, request, servers, result)
     with access.lock:
         gate.wait({"ETCD_LISTEN_CLIENT_URLS": request.url}, result.member_id)

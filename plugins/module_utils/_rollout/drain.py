@@ -57,6 +57,10 @@ class Drain:
 
         The call can be repeated. It does nothing on a host that has neither a running server nor data.
 
+        The gate requires all other voters to be healthy, and transfers the leadership. If the gate or the stop fails,
+        the drain marker is removed. If the unit is already stopping, the stop is left to systemd and the cluster lock
+        is left to expire. Check mode skips the gate, and only reports the stop.
+
         :raises Refused: another member is unhealthy or being changed, or a supervisor would start the server again.
         """
         context, request = self._context, self._request
@@ -140,7 +144,10 @@ class Drain:
         return self._context.files.environment() is not None and self._context.files.read(BOOTSTRAP) is None
 
     def _data(self) -> ObservedData:
-        """Observe the data directory. If a member's data is missing while the machine boots, wait for its mount."""
+        """Observe the data directory, and return its state.
+
+        If a member's data is missing while the machine still boots, wait up to ``start_timeout`` seconds for its mount.
+        """
         context, request = self._context, self._request
         waiting = Waiting("the mount of the data", context.clock.monotonic(), request.start_timeout)
         while True:

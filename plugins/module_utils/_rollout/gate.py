@@ -73,17 +73,19 @@ class Gate:
     _passed: bool = False  # the gate was passed while the lock was held
 
     def __post_init__(self) -> None:
+        """Turn off ``everyone`` if the request allows downtime."""
         self.everyone = self.everyone and not self.request.allow_downtime
 
     def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
         If the member is the leader, then transfer the leadership. A member that stays unhealthy passes without the
-        lock, unless the quorum may depend on it.
+        lock, unless the quorum may depend on it. With ``allow_downtime``, the member also passes without a safe quorum:
+        after ``GRACE_SECONDS``, or at once if waiting cannot help. Expected downtime is recorded in the result.
 
         :param environment: the settings that the member's server is running with.
         :param member_id: the ID in the member's data, which is used if the server does not report its ID.
-        :raises Refused: the member cannot be stopped safely within ``gate_timeout``.
+        :raises Refused: the member cannot be stopped safely within ``gate_timeout``, or the user is denied access.
         """
         request, clock = self.request, self.context.clock
         waiting = Waiting("a quorum without this member", clock.monotonic(), request.gate_timeout)
@@ -205,7 +207,11 @@ class Gate:
         return f"another run is updating the cluster: {holder}" if holder else ""
 
     def _observe_cluster(self, environment: t.Mapping[str, str], member_id: str) -> _View:
-        """Check this member, then the other voters at their advertised URLs and at the request's ``peers``."""
+        """Check this member, then the other voters at their advertised URLs and at the request's ``peers``.
+
+        Return the member list, the healthy members, and which healthy members accept peer connections. If this member
+        returns no member list, the list comes from ``peers``.
+        """
         local = self.servers.observe(local_url(environment))
         member_id = (local.status.member_id if local.status else "") or member_id or self.request.member_id
         members = local.members
@@ -244,7 +250,8 @@ class Gate:
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
         """Transfer the leadership to a healthy voter, preferring reachable voters and then ``transfer_to``.
 
-        A failure only adds a note to the result: the restart then causes an election, but loses no data.
+        Wait until the server reports another leader, and record the action. A failure or timeout only adds a note to
+        the result: the restart then causes an election, but loses no data.
         """
         targets = [
             member

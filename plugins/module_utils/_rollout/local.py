@@ -67,7 +67,11 @@ def build_context(
 
 
 def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Callable[[], UpdateResult]) -> UpdateResult:
-    """Make a change while holding the lock of the instance, and record the outcome in ``changes.log``."""
+    """Call ``change`` while holding the lock of the instance, record the outcome in ``changes.log``, and return it.
+
+    A ``ServerFailed`` error is recorded too, and raised again. A successful call is not recorded in check mode, in the
+    phase ``wait``, or if it has changed nothing. The entry names the changed settings, except for an adoption.
+    """
     longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
     reason, run = options.get("reason"), options.get("run")
     with context.files.locked(longest_update_seconds, make=options["state"] == "started"):
@@ -103,7 +107,10 @@ def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
 
 
 def _record(context: Context, text: str, keys: t.Iterable[str], outcome: str = "", *, run: str | None) -> None:
-    """Append a change and the names of its changed settings to ``changes.log``, unless the instance was removed."""
+    """Append a change, the names of its changed ``ETCD_*`` settings and its ``outcome`` to ``changes.log``.
+
+    Do nothing if the collection does not manage the instance, for example because the instance was just removed.
+    """
     settings = ", ".join(key for key in keys if key.startswith("ETCD_"))
     if context.files.is_managed():
         text = "; ".join(filter(None, (f"{text}: {settings}" if settings else text, outcome)))

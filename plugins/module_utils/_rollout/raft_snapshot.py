@@ -33,7 +33,8 @@ class RaftSnapshot:
     def take(self, process: ObservedProcess | None, data: ObservedData) -> tuple[ObservedProcess, ObservedData]:
         """Restart the previous release with a low ``snapshot-count``, and wait until it has taken a raft snapshot.
 
-        Return the new process and the observed data.
+        The environment file is overwritten with the previous settings and that count. If ``process`` is ``None``, the
+        server is started instead of restarted. Return the new process and the observed data.
 
         :raises Refused: the previous release is unknown.
         :raises NotHealthy: the server did not become healthy, or took no snapshot.
@@ -63,7 +64,9 @@ class RaftSnapshot:
         return started, self._wait_until_taken(previous.release, data)
 
     def _wait_until_taken(self, release: str, before: ObservedData) -> ObservedData:
-        """Wait until a raft snapshot covers the requested index, and return the observed data.
+        """Wait until a raft snapshot covers the requested index, renewing the cluster lock.
+
+        Return the observed data.
 
         :raises NotHealthy: there is no such snapshot after ``start_timeout``.
         """

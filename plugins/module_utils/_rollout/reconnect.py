@@ -78,7 +78,11 @@ def reconnect(
 def _temporary_server(
     programs: Binaries, environment: t.Mapping[str, str], owner: tuple[int, int] | None, relay: Relay
 ) -> t.ContextManager[TemporaryServer]:
-    """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy."""
+    """Return a context manager that runs a temporary server with the member's data and ``relay`` as its proxy.
+
+    The server has the member's ``ETCD_*`` settings, except for the listen URLs, the log outputs and automatic client
+    TLS. It logs only errors, and always syncs its writes to disk.
+    """
     own = {name: value for name, value in environment.items() if name.startswith("ETCD_")}
     settings = {name: value for name, value in own.items() if not name.startswith(_DROPPED_SETTINGS)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
@@ -90,6 +94,7 @@ def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: 
     """Wait until the temporary server is healthy. ``former`` are the old addresses, for the error message.
 
     :raises Refused: no leader was elected in time.
+    :raises SnapshotError: the temporary server has exited.
     """
     while not server.healthy():
         server.verify_running()

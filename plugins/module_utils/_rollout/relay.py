@@ -84,6 +84,7 @@ class Relay:
     """
 
     def __init__(self, peers: t.Iterable[str] = ()) -> None:
+        """Bind the proxy to a free port on 127.0.0.1, without serving connections yet."""
         self._peers = frozenset(peers)
         self._places: Redirects = {}
         self._proxy = _Server(("127.0.0.1", 0), _ProxyHandler, self._place)
@@ -102,7 +103,8 @@ class Relay:
     def lead(self, places: Redirects) -> None:
         """Start to redirect each old ``HOST:PORT`` in ``places`` to its new address, and close open connections.
 
-        The mapping replaces any earlier mapping. Connections to other peers are forwarded unchanged.
+        The mapping replaces any earlier mapping. Connections to other peers are forwarded unchanged. Go uses no proxy
+        for loopback, so the relay also listens on each old loopback address that is not a new address of a member.
 
         :raises OSError: an old address on loopback is in use.
         """
@@ -140,6 +142,7 @@ class _Server(socketserver.ThreadingTCPServer):
     def __init__(
         self, address: tuple[str, int], handler: type[socketserver.BaseRequestHandler], resolve: t.Callable[..., str]
     ) -> None:
+        """Listen on an IPv4 or IPv6 address. Connections are not accepted until ``serve`` is called."""
         self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
         super().__init__(address, handler)
         self.resolve = resolve
@@ -181,6 +184,7 @@ class _ForwardHandler(socketserver.BaseRequestHandler):
     """A handler that forwards a TCP connection unchanged to a fixed destination."""
 
     def handle(self) -> None:
+        """Connect to the server's destination, and copy data in both directions until either side closes."""
         server = t.cast("_Server", self.server)
         with _connect(server.resolve()) as target:
             _copy_both_ways(self.request, target)
@@ -190,6 +194,11 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
     """A handler that proxies one HTTP request, or a CONNECT tunnel for TLS."""
 
     def handle(self) -> None:
+        """Read one proxy request, connect to its redirected destination, and copy data until either side closes.
+
+        ``CONNECT`` is answered with status 200, and tunnelled. Any other request is forwarded with only the path as its
+        target, and with ``Connection: close``.
+        """
         server = t.cast("_Server", self.server)
         head, rest = self._head()
         line, _newline, fields = head.partition(b"\r\n")

@@ -77,6 +77,8 @@ class Relocation:
 
         The current directories keep the data until ``finish`` is called.
 
+        The server's original directories are recorded first. If the transfer fails, the partial copy is cleaned up.
+
         :raises QuorumError: the data could not be transferred.
         """
         present = DataDirectories(data.path, data.wal_path)
@@ -129,7 +131,11 @@ class Relocation:
                     )
 
     def _carry(self, before: DataDirectories, after: DataDirectories) -> None:
-        """Transfer the data from ``before`` to ``after`` under a lock, and stop a server that starts meanwhile."""
+        """Link or copy the data from ``before`` to ``after``, while holding the lock on the database.
+
+        First remove the placeholder file that ``finish`` may have left at the destination. Stop a server that starts
+        during the transfer.
+        """
         context = self._context
         if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
             parent_path, name = os.path.split(after.directories[0])

@@ -50,6 +50,9 @@ class Rollback:
         """Roll back an update that could not write its files or start the server. Return the error to raise.
 
         If the old ``process`` is still running, it keeps running, and only its previous files are restored.
+
+        Otherwise the rollback is left to ``fail``. If the files have not changed, nothing is restored and ``error`` is
+        returned unchanged, but a server that the update has stopped is started again.
         """
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
@@ -74,8 +77,10 @@ class Rollback:
     def fail(self, failure: NotHealthy, *, remedy: str = "") -> ServerFailed:
         """Roll back an update whose server did not become healthy, if that is possible. Return the error to raise.
 
-        There is no rollback after a first start, if the configuration has not changed, or if the previous release must
-        not run again. The error says whether the server was then left running or stopped.
+        There is no rollback after a first start, if the configuration has not changed, if the previous release must not
+        run again, or if systemd still has the start queued. Without a rollback, a server that is alive normally keeps
+        running, and so does a server that waits for disk space or its address. The server is stopped if it has exited,
+        has failed its first start, or rejects the leader's entries. The error has the outcome and the server's log.
 
         :param remedy: replaces the default remedy, if the cause is not in etcd's log.
         """
@@ -119,6 +124,7 @@ class Rollback:
         """Return the error for a start that systemd still has queued, without rolling back.
 
         The new configuration has not been tried yet. The next run continues the update, as after an interruption.
+        ``previous/`` is removed if it equals the current files.
         """
         previous = self.context.files.previous()
         if previous is not None and self._is_written(previous):
@@ -139,7 +145,9 @@ class Rollback:
     def _obstacle(self, previous: _instance.PreviousFiles) -> str:
         """Return why the previous release must not run again, or an empty string if it may.
 
-        The reason is that the cluster has been, or may have been, upgraded to a newer minor version.
+        Only an update to a newer minor version has an obstacle: the members report that the cluster version is newer
+        than the previous release, or no member reports the cluster version although the restart has passed the quorum
+        gate. A previous release whose version is unknown is an obstacle too.
         """
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""
@@ -167,6 +175,9 @@ class Rollback:
         """Restore the previous files and data location, restart the server, and wait until it is healthy.
 
         Return a sentence about the outcome, and whether the server is healthy.
+
+        If the server is healthy, remove ``previous/`` and the unused data directories. If the server rejects the
+        leader's entries, stop it.
         """
         context = self.context
         self.relocation.move_back(previous.variables)
@@ -215,7 +226,11 @@ class Rollback:
         )
 
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
-        """Choose the remedy for a failed update, based on the kind of failure and the server's log."""
+        """Choose the remedy for a failed update, based on the kind of failure and the server's log.
+
+        The remedies are, by priority: fix the failed peers; keep a copy of the data of a server that rejects the
+        leader; restart a silent server; replace a member with damaged data; fix the cause that etcd reports.
+        """
         if self.request.failed_peers:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."
         name = self.request.environment.get("ETCD_NAME", "")

@@ -38,6 +38,7 @@ class Unadoption:
     """
 
     def __init__(self, context: Context, *, check_mode: bool = False, **limits: t.Any) -> None:
+        """Read the server's current settings from its environment file, and build a restart request from them."""
         self._settings = context.files.parse(context.files.environment() or "")
         request = UpdateRequest(
             action="restart",
@@ -57,7 +58,8 @@ class Unadoption:
     def run(self) -> UpdateResult:
         """Stop the server after the quorum gate, start its previous unit, and remove the collection's files.
 
-        Do nothing if the collection does not manage the server.
+        The data moves back to its original directories. If the previous unit fails, the collection's unit is started
+        again. Do nothing if the collection does not manage the server. Check mode only runs the checks.
 
         :raises Refused: no previous unit is saved, or that unit could not read the data or connect to the cluster.
         :raises ServerFailed: the previous unit did not become healthy. The message says whether the collection's unit
@@ -68,7 +70,11 @@ class Unadoption:
         return self._result
 
     def _run(self) -> None:
-        """Do the work of ``run``, which releases the cluster lock afterwards."""
+        """Check the previous unit, switch the server to it, wait for health, and remove the collection's files.
+
+        See ``run`` for the errors, check mode and the recovery after a failure. The switch is skipped if an interrupted
+        run has already started the previous unit. The caller releases the cluster lock.
+        """
         context = self._context
         former = context.files.former()
         if former is None:
@@ -119,7 +125,10 @@ class Unadoption:
         return {**others, "ETCD_DATA_DIR": places.data, **log}
 
     def _refuse_upgraded(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit."""
+        """Raise ``Refused`` if the cluster has a newer minor version than the etcd of the previous unit.
+
+        The check passes if the server is not running, or if either version is unknown.
+        """
         before = Version.parse_or_none(former.version)
         urls = [local_url(process.environment)] if process is not None else []
         now = cluster_version(self._context.check_endpoints(self._servers.known(urls), CHECK_TIMEOUT_SECONDS))
@@ -131,7 +140,10 @@ class Unadoption:
             )
 
     def _refuse_other_listeners(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
-        """Raise ``Refused`` if clients or members could not connect, because TLS has been turned on or off."""
+        """Raise ``Refused`` if the server now listens with a scheme, http or https, that its previous unit lacks.
+
+        Clients or members could then not connect to the previous unit. ``environment`` has the current settings.
+        """
         for name, who in _CONNECTING.items():
             before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))
             if before and now - before:
@@ -143,7 +155,11 @@ class Unadoption:
                 )
 
     def _refuse_untrusted(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
-        """Raise ``Refused`` if the previous unit's certificates no longer work with the other members' CA."""
+        """Raise ``Refused`` if the previous unit's certificates no longer work with the other members' CA.
+
+        The check passes if the server is not running or cannot be queried, or if the previous unit's listeners are
+        unknown.
+        """
         if process is None or not former.listeners:
             return
         with contextlib.suppress(ClientError, InvalidInput):
@@ -166,7 +182,10 @@ class Unadoption:
         self._context.service.stop()
 
     def _start(self, former: PreviousFiles) -> None:
-        """Move the data back to its original directories, and start the previous unit or container.
+        """Move the data back to its original directories, restore the previous unit file, and start the server.
+
+        The adoption is first marked as unfinished. A container is returned to its supervisor, and a unit is enabled and
+        started. The call does not wait until the server is healthy.
 
         :raises QuorumError: the previous unit or container no longer exists, or the data cannot be moved.
         """
@@ -184,6 +203,9 @@ class Unadoption:
         """Start the collection's unit ``present`` again after the previous unit has failed.
 
         Return the error to raise.
+
+        Nothing is started if an interrupted run has already replaced the collection's unit. The error has the outcome
+        and the server's log.
         """
         log = logged_since(self._context, failure.since)
         remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
@@ -199,7 +221,11 @@ class Unadoption:
         )
 
     def _start_again(self, present: str | None) -> str:
-        """Restore and start the collection's unit ``present``. Return a sentence that says whether it is healthy."""
+        """Stop the server, return its data to the collection's directories, and start the restored unit ``present``.
+
+        Wait until the server is healthy, and then clean up the move and complete the update. Return a sentence that
+        says whether the server is healthy.
+        """
         service = self._context.service
         service.stop()
         self._relocation.settle(self._settings)

@@ -78,6 +78,7 @@ class ServerUpdate:
     def __init__(
         self, context: Context, request: UpdateRequest, *, phase: str = "turn", check_mode: bool = False
     ) -> None:
+        """Set up the quorum gate, the wait, the data move and the rollback, which share one result and its clients."""
         self._context = context
         self._request = request
         self._phase = phase
@@ -99,6 +100,10 @@ class ServerUpdate:
 
     def run(self) -> UpdateResult:
         """Bring the server to its desired state, starting or restarting it if necessary, and return what was done.
+
+        A restart passes the quorum gate first, and a failed update is rolled back. Once the server is healthy, NOSPACE
+        is disarmed if requested. The phase ``start`` returns without waiting for health, and the phase ``wait`` only
+        waits. Check mode predicts the actions.
 
         :raises Refused: the update is not safe. Nothing was changed.
         :raises ServerFailed: the server did not become healthy. The message says whether it was rolled back.
@@ -122,7 +127,12 @@ class ServerUpdate:
     # --- 1: observe and compare ---
 
     def _observe_when_startable(self) -> _HostState:
-        """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first."""
+        """Observe the host. If systemd would queue the server's start, or has done so, wait for its jobs first.
+
+        Check mode and the phase ``wait`` do not wait.
+
+        :raises Refused: systemd is still busy after ``start_timeout``.
+        """
         host = self._observe()
         if self._phase == "wait" or self._check_mode:
             return host
@@ -188,8 +198,9 @@ class ServerUpdate:
     def _validate(self, host: _HostState) -> None:
         """Check that the update is safe, before anything is changed.
 
-        :raises Refused: the plan is outdated, the data is missing or belongs to another member, the server is drained,
-            or the server could not start as desired.
+        :raises Refused: the plan is outdated, the data belongs to another member, or the server is drained. If the
+            server has to start or restart, also: its data is lost or cannot be moved, a port is in use, the binary has
+            the wrong version, a drop-in overrides its settings, or the action is only ``sync_files``.
         """
         self._refuse_outdated_plan(host)
         request, data = self._request, host.data
@@ -265,6 +276,8 @@ class ServerUpdate:
         """Raise ``Refused`` unless the binary that is about to start reports the desired version.
 
         A newer binary could upgrade the data irreversibly.
+
+        The check is skipped if the running server keeps its release, or if the release is not installed.
         """
         request = self._request
         programs = self._context.programs
@@ -289,6 +302,10 @@ class ServerUpdate:
         """Write the files, and start or restart the server if necessary, after the quorum gate.
 
         Roll back on failure.
+
+        First complete an interrupted update, and prepare the cluster for a change of version. Before a start or
+        restart, save the current files in ``previous/``, take a raft snapshot if the request needs it, and move the
+        data if its directories change. The call does not wait until the new server is healthy.
 
         Return the host's state, which differs from ``host`` if the previous release was restarted to take a raft
         snapshot.
@@ -335,6 +352,9 @@ class ServerUpdate:
 
     def _prepare_version_change(self, host: _HostState) -> None:
         """Enable or cancel a downgrade as requested, or wait until the cluster version allows a new release.
+
+        A downgrade is enabled only if the server is about to start or restart. Check mode does not wait, and only
+        validates a downgrade.
 
         :raises Refused: the cluster is not ready within ``gate_timeout``.
         """
@@ -384,7 +404,10 @@ class ServerUpdate:
             self._record(f"move {move}")
 
     def _start(self, host: _HostState) -> None:
-        """Start or restart the service without waiting for health. Stop an unmanaged server's supervisor first."""
+        """Start or restart the service without waiting for health. Stop an unmanaged server's supervisor first.
+
+        The cluster lock is confirmed before a running server stops. Check mode only records the actions.
+        """
         down = host.process is None and host.service.state in {"inactive", "failed"}
         if host.keeper is not None:
             self._record(f"let {host.keeper} stop its server for good")
@@ -407,7 +430,8 @@ class ServerUpdate:
     def _finish_interrupted(self, host: _HostState) -> None:
         """Complete a killed update if its server is running with the written files and is healthy.
 
-        That configuration then becomes the target of the next rollback.
+        ``previous/`` and the unused data directories are removed, so the running configuration becomes the target of
+        the next rollback. The temporary configuration for a raft snapshot is not completed.
         """
         files = host.files
         if not files.previous or host.process is None or files.environment is None or files.release is None:
@@ -470,6 +494,10 @@ class ServerUpdate:
     def _write(self, host: _HostState) -> None:
         """Bring the user, directories, release link, unit and other files to their desired state, without a restart.
 
+        The other files are the environment files, the guard against package scripts, and ``etcd-away``. Also remove
+        abandoned temporary files, enable or disable the service, and retire a supervisor that could start a second
+        server. Each change is recorded in the result.
+
         ``bootstrap.env`` is written before ``etcd.env``, because ``etcd.env`` alone means that the member has completed
         its first start.
         """
@@ -525,7 +553,8 @@ class ServerUpdate:
     def _write_directories(self, host: _HostState) -> None:
         """Create the data and WAL directories, or correct their owner and permissions.
 
-        If the server is down and its data directory has no complete WAL, move that directory aside first.
+        If the server is down and its data directory has no complete WAL, first stop the service from restarting, and
+        move that directory aside.
         """
         context, request = self._context, self._request
         if host.process is None and host.data.state == "incomplete":

@@ -96,9 +96,11 @@ class StartQueued(NotHealthy):
     """systemd has not tried to start the server yet. Stopping the service would cancel that start."""
 
     def __init__(self, awaited: str, seconds: float) -> None:
+        """Build the reason from what systemd is waiting for, and for how many seconds. The server is not alive."""
         super().__init__(f"systemd has been waiting for {awaited} for {seconds:.0f} s", alive=False)
 
     def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - nothing was logged yet
+        """Return sentences that say why the service has not started, and that its start stays queued."""
         return f"{service} has not started yet: {self.reason}. The start stays queued."
 
 
@@ -128,6 +130,9 @@ class Wait:
         """Wait until the expected process is healthy.
 
         Return the process and its member ID, which is empty if unknown.
+
+        The wait renews the cluster lock and, with ``commits_noops``, regularly commits an entry. Once the server is
+        healthy, the units that stopped together with it are started again.
 
         Before etcd answers, it receives and reads all keys. The timeout therefore applies to a server that makes no
         progress with that work. The time in systemd's queue has a separate timeout.
@@ -185,8 +190,9 @@ class Wait:
             pause = FIRST_PAUSE_SECONDS if watch.stopping or pid != previous_pid else min(pause * 1.5, longest)
 
     def until_startable(self, *, restarts: bool) -> None:
-        """Wait until systemd has run a start that is already queued, or until a restart would not be queued.
+        """Wait until systemd has run a start that is already queued.
 
+        :param restarts: also wait until no systemd job would delay a start with the desired unit.
         :raises Refused: systemd is still waiting after ``start_timeout``. Its jobs were not touched.
         """
         context, name = self.context, self.context.service.name
@@ -210,6 +216,7 @@ class Wait:
         )
 
     def _finish_dependents(self) -> None:
+        """Start the units that stopped together with the server, if any, and remove their record."""
         if self.context.dependents is not None:
             self.context.dependents.finish()
 
@@ -220,7 +227,12 @@ class Wait:
     def _failure(
         self, waiting: Waiting, watch: _Watch, process: ObservedProcess | None, reason: str, rejected_term: int
     ) -> NotHealthy:
-        """Return the error for a wait that is over."""
+        """Return the error for a wait that is over.
+
+        The error is ``StartQueued`` if systemd has not tried the start, ``NotHealthy`` that names the ``failed_peers``
+        if there are any, ``RejectsLeader`` if a running server has a ``rejected_term``, and otherwise ``NotHealthy``
+        for the timeout, with ``reason``.
+        """
         if watch.queued_behind is not None:
             return StartQueued(queued_text(watch.queued_behind), self.context.clock.monotonic() - waiting.since)
         alive = process is not None
@@ -305,13 +317,17 @@ class _Rejection:
     """
 
     def __init__(self, wait: Wait) -> None:
+        """Schedule a check every 10 seconds, or every quarter of ``start_timeout`` if that is shorter."""
         self._wait = wait
         self._interval_seconds = min(_REJECTION_CHECK_SECONDS, wait.request.start_timeout / 4)
         self._checked = wait.context.clock.monotonic()
         self.term = 0
 
     def check(self, process: ObservedProcess) -> int:
-        """Update ``term`` if a check is due, and return it."""
+        """Check, if a check is due, whether the server rejects the leader's entries. Return the updated ``term``.
+
+        The data and the peers are examined only if the log shows that the process has failed to publish itself.
+        """
         context, request = self._wait.context, self._wait.request
         if context.clock.monotonic() - self._checked >= self._interval_seconds:
             log = context.service.log(since=process.started, lines=_READ_LINES)

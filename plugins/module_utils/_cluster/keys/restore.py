@@ -75,6 +75,10 @@ def reader_at_one_revision(clients: t.Sequence[Client], *, serializable: bool = 
     revision = 0
 
     def read(keys: KeyRange, length: int) -> KeyPage:
+        """Read up to ``length`` keys at the pinned revision.
+
+        Pin the current revision at first, and after a compaction.
+        """
         nonlocal revision
         try:
             page = _page(keys, length)
@@ -87,6 +91,7 @@ def reader_at_one_revision(clients: t.Sequence[Client], *, serializable: bool = 
         return page
 
     def _page(keys: KeyRange, length: int) -> KeyPage:
+        """Request up to ``length`` keys from any server, at the pinned revision or else the current revision."""
         return request_from_any(
             clients, lambda client: client.get_range(keys, limit=length, revision=revision, serializable=serializable)
         )
@@ -212,6 +217,7 @@ class Keys:
             self.names.append(key_text(key))
 
     def __str__(self) -> str:
+        """List the first five names, each shortened, with an ellipsis if there are more keys."""
         names = ", ".join(map(shortened, self.names[:_MAX_SHOWN_KEYS]))
         return names + (", …" if self.count > _MAX_SHOWN_KEYS else "")
 
@@ -247,6 +253,7 @@ class Restored:
 
     @property
     def changed(self) -> bool:
+        """Whether any key was created, updated or deleted."""
         return any(keys.count for keys in (self.created, self.updated, self.deleted))
 
 
@@ -263,7 +270,10 @@ _TEXTS = {
 
 
 def format_restored(restored: Restored, *, check_mode: bool) -> str:
-    """Summarize a restore with one line for each kind of key, giving the count and the first names."""
+    """Summarize a restore with one line for each kind of key, giving the count and the first names.
+
+    A first line says so if no key has to change, or, in check mode, that nothing was changed yet.
+    """
     kinds = [(getattr(restored, name), text) for name, text in _TEXTS.items()]
     lines = [f"{keys.count:,} {text}: {keys}" for keys, text in kinds if keys.count]
     if not restored.changed:
@@ -307,7 +317,10 @@ class Restorer:
         return self._database.read(revision.position, revision.size)
 
     def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
-        """Compare the snapshot with the cluster, and yield a write for each key to restore or delete."""
+        """Compare the snapshot with the cluster, and yield a write for each key to restore or delete.
+
+        Keys that are kept, or that will lose their lease, are counted in ``restored``.
+        """
         stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
         read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
@@ -336,7 +349,8 @@ class Restorer:
         """Apply the writes in one transaction, and count them in ``restored``.
 
         If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
-        again. A single write that still fails is counted as oversized or as a conflict.
+        again. A single write that still fails is counted as oversized or as a conflict, unless the key already has the
+        desired value.
         """
         kind = self.restored.conflicts
         try:

@@ -48,6 +48,7 @@ class Usage:
         return self.size + self.history
 
     def add(self, other: Usage) -> None:
+        """Add each total of ``other`` to this usage, in place."""
         self.count += other.count
         self.size += other.size
         self.leased += other.leased
@@ -103,6 +104,7 @@ class Summary:
     """The totals, largest keys, most written keys and largest prefixes of a sorted sequence of keys."""
 
     def __init__(self, keys: t.Iterable[KeyUsage]) -> None:
+        """Consume all keys, and compute the totals, the rankings and the usage of each prefix."""
         self.total = Usage()
         self.largest = Top()
         self.most_written = Top()

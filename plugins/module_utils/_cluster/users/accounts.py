@@ -158,6 +158,7 @@ class Accounts:
         """Send a request to any server, starting with the last server that answered, to avoid a hung server."""
 
         def answered(client: Client) -> _Answer:
+            """Send the request to ``client``. If it succeeds, try that client first in later requests."""
             answer = request(client)
             self._clients = sorted(self._clients, key=lambda other: other is not client)
             return answer
@@ -190,6 +191,8 @@ class Accounts:
 
         The outcome is ``accepted``, ``refused``, ``off`` if authentication is disabled, or ``certificate`` if the user
         has no password.
+
+        :raises ClientError: the request failed for another reason.
         """
         request = {"name": user, "password": password}
         try:

@@ -54,6 +54,8 @@ class ParserMissing(Exception):
 def parse_file(content: bytes) -> dict[str, str]:
     """Return the non-empty settings of a configuration file, by variable name. An invalid file has no settings.
 
+    The content is JSON or YAML. A file that is larger than ``MAX_FILE_BYTES`` has no settings either.
+
     :raises ParserMissing: the file needs PyYAML.
     """
     if not content.strip() or len(content) > MAX_FILE_BYTES:
@@ -66,7 +68,10 @@ def parse_file(content: bytes) -> dict[str, str]:
 
 
 def _flags(document: t.Any) -> t.Iterator[tuple[str, t.Any]]:
-    """Yield the flag name and the value of each key that etcd reads."""
+    """Yield the flag name and the value of each key that etcd reads.
+
+    The keys of the TLS and socket sections are flattened, with the prefix of their section. Other mappings are skipped.
+    """
     for name, value in _entries(document):
         if name in _SECTION_PREFIXES:
             for key, item in _entries(value):
@@ -84,7 +89,12 @@ def _entries(mapping: t.Any) -> list[tuple[str, t.Any]]:
 
 
 def _load(content: bytes) -> t.Any:
-    """Load JSON or YAML. Return ``None`` if the content is neither."""
+    """Load JSON, or else the first YAML document, whose scalars all become strings.
+
+    Return ``None`` if the content is neither, or if YAML aliases would expand it beyond the size limit.
+
+    :raises ParserMissing: the content is not JSON, and PyYAML is not installed.
+    """
     with contextlib.suppress(ValueError):
         return json.loads(content)
     try:

@@ -92,6 +92,8 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 
     The same machines can reach the translated server: it listens on the published addresses, and on loopback for ports
     that are not published.
+
+    etcd's default client and peer listen URLs apply if they are not set.
     """
     settings = {**{name: url for name, url in _DEFAULTS.items() if not environment.get(name)}, **environment}
     return {
@@ -101,7 +103,10 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 
 
 def _translate_urls(urls: str, published: Published) -> str:
-    """Replace each of a container's comma-separated listen URLs with its published addresses, or with loopback."""
+    """Replace each of a container's comma-separated listen URLs with its published addresses, or with loopback.
+
+    Duplicates and addresses that a wildcard address covers are dropped. URLs of Unix sockets are kept unchanged.
+    """
     found: dict[tuple[str, str], str] = {}
     for url in urls.split(","):
         parts = urllib.parse.urlsplit(url.strip())

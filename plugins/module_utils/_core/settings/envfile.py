@@ -73,7 +73,10 @@ def parse(text: str) -> dict[str, str]:
 
 
 def parse_raw(text: str) -> dict[str, str]:
-    """Parse a file for ``--env-file`` as container engines do."""
+    """Parse a file for ``--env-file`` as container engines do: each line is ``NAME=value``, without quoting.
+
+    Lines without ``=`` or a valid name, and values with control characters other than tab, are ignored.
+    """
     pairs = (line.partition("=") for line in text.split("\n"))
     return {key: value for key, equals, value in pairs if equals and _NAME.match(key) and not _CONTROL.search(value)}
 

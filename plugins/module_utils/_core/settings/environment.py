@@ -41,6 +41,7 @@ class _Hidden(str):
     secret: str
 
     def __eq__(self, other: object) -> bool:
+        """Return whether ``other`` hides the same secret. A plain string is never equal, not even ``***``."""
         return isinstance(other, _Hidden) and self.secret == other.secret
 
     def __ne__(self, other: object) -> bool:

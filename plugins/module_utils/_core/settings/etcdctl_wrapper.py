@@ -35,7 +35,10 @@ class Command(t.NamedTuple):
 
 
 def render_environment(environment: t.Mapping[str, str]) -> str:
-    """Render the variables as lines for a shell to source."""
+    """Render the variables as sorted and quoted ``export`` lines for a shell to source.
+
+    The shell's own ``NO_PROXY`` is appended to the value of that variable.
+    """
     lines = render_quoted(environment).split("\n")[:-1]
     return "".join(
         f"export {line}" + (f'",{_NO_PROXY}"' if line.startswith("NO_PROXY=") else "") + "\n" for line in lines
@@ -45,8 +48,9 @@ def render_environment(environment: t.Mapping[str, str]) -> str:
 def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
     """Render the wrapper as a shell script. ``environment`` has the variables for etcdctl on the host.
 
-    The caller's own variables take precedence. ``environment`` is ignored for a container, which already has its
-    variables.
+    The script converts connection options such as ``--endpoints`` to ``ETCDCTL_*`` variables, and runs etcdctl with the
+    other arguments. The caller's own variables take precedence. ``environment`` is ignored for a container, which
+    already has its variables.
     """
     names = [f"ETCDCTL_{option.upper()}" for option in _OPTIONS]
     lines = ["#!/bin/sh", "# etcdctl for one instance, written by quorum.etcd. Options and variables take precedence."]

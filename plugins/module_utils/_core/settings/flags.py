@@ -18,7 +18,7 @@ _LOG_STREAMS = ("", "default", "stderr", "stdout", "systemd/journal")
 
 
 def variable_for_flag(flag: str) -> str:
-    """Return the name of the environment variable for a flag."""
+    """Return the environment variable for a flag without leading dashes: ``ETCD_DATA_DIR`` for ``data-dir``."""
     return "ETCD_" + flag.upper().replace("-", "_")
 
 
@@ -41,16 +41,24 @@ def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
 
 
 def setting_text(value: t.Any) -> str:
-    """Convert a JSON or YAML value to the string that etcd expects in a variable."""
+    """Convert a JSON or YAML value to the string that etcd expects in a variable.
+
+    A list is joined with commas, a boolean becomes ``true`` or ``false``, and ``None`` becomes an empty string.
+    """
     if isinstance(value, list):
         return ",".join(map(setting_text, value))
     return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)
 
 
 def with_absolute_paths(settings: t.Mapping[str, str], directory: str) -> dict[str, str]:
-    """Resolve the relative paths in the settings of a server that was started in ``directory``."""
+    """Resolve the relative paths in the settings of a server that was started in ``directory``.
+
+    These are the log files, the Unix sockets in listen URLs, the WAL directory, and the ``ETCD_*_FILE`` settings except
+    ``ETCD_CONFIG_FILE``. The data directory is left unchanged.
+    """
 
     def absolute(name: str, value: str) -> str:
+        """Resolve a setting's log files, Unix sockets, WAL directory or file path. Return other values unchanged."""
         if name == "ETCD_LOG_OUTPUTS":
             return ",".join(
                 item if item in _LOG_STREAMS else posixpath.join(directory, item)

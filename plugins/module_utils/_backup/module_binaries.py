@@ -35,6 +35,9 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
 
     The binaries come from the option ``programs``, or else from the instance in ``config_dir``, or else from ``PATH``.
 
+    With ``config_dir``, the connection is the instance's, and only the user and password come from the options.
+    Otherwise the connection options apply, with the first endpoint.
+
     :raises InvalidInput: neither option is set, and etcdctl is not in ``PATH``.
     """
     connection = connection_from_params(params)

@@ -91,7 +91,14 @@ def snapshot_from_archive(
 def _write_snapshot(
     programs: Binaries, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
 ) -> Snapshot:
-    """Replay the WAL, write the result to ``file``, and return its description. See ``snapshot_from_archive``."""
+    """Replay the WAL with a temporary server, write the result to ``file``, and return its description.
+
+    The result is verified if ``members`` observes a cluster with the same hash. Otherwise its ``problem`` says why it
+    is not verified. Its ``cluster_id`` is empty, and the IDs of the base snapshot become its ``former_ids``.
+
+    :raises SnapshotError: the replay failed, or the members had different data.
+    :raises Refused: the backup needs another release of etcd, see ``compatible_binaries``.
+    """
     with scratch_directory(os.path.dirname(file), programs.owner) as temporary:
         data_dir = os.path.join(temporary, "data")
         content = replay_archive(
@@ -122,8 +129,8 @@ def _write_snapshot(
 def compatible_binaries(programs: Binaries, version: str) -> Binaries:
     """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
-    These are ``programs`` unless their minor version is older, as after a downgrade. In that case, return the binaries
-    of ``version`` on this host.
+    These are ``programs`` unless their minor version is known to be older, as after a downgrade. In that case, return
+    the binaries of ``version`` from a release directory on this host, or copy them from a local container image.
 
     :raises Refused: that release is not on this host. The detail ``needs`` says what to install.
     """
@@ -145,7 +152,10 @@ def compatible_binaries(programs: Binaries, version: str) -> Binaries:
 
 
 def _release_location(programs: Binaries, version: str) -> str:
-    """Return where to expect another etcd version: an image of the same repository, or a sibling release directory."""
+    """Return where to expect another etcd version: an image of the same repository, or a sibling release directory.
+
+    If ``programs`` are neither from a versioned image nor in a release directory, the directory is below ``/opt/etcd``.
+    """
     image = ImageName.parse(programs.image) if programs.image else None
     if image is not None and image.version:
         return f"{image.repository}:{image.tag.replace(image.version, version)}"
@@ -175,6 +185,9 @@ def snapshot_from_repository(
 
     Without ``moment``, the latest state is restored. If no WAL archive can be replayed for the latest state, the result
     is the newest snapshot, and its ``problem`` says why.
+
+    The base snapshot and the WAL archives are downloaded to the directory of ``file``. The archives are tried in turn
+    until a replay succeeds. For the latest state, the replay must not end before the newest snapshot.
 
     :raises SnapshotError: the repository cannot restore that point in time.
     """
@@ -214,7 +227,8 @@ def _stored_replay(
 ) -> Replay | None:
     """Choose how to replay a stored WAL archive, or return ``None`` if it cannot be replayed.
 
-    If ``snapshot`` belongs to another timeline, fetch an earlier snapshot into ``directory`` as the base.
+    If ``snapshot`` does not fit the archive, as when it belongs to another timeline, fetch up to ``_MAX_OTHER_BASES``
+    other snapshots into ``directory`` and try each as the base.
 
     :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
     """
@@ -240,7 +254,10 @@ def _stored_replay(
 
 
 def _may_begin_with(chain: Chain, listed: Listed) -> bool:
-    """Return whether a snapshot is worth fetching as the base of a chain."""
+    """Return whether a snapshot is worth fetching as the base of a chain.
+
+    The chain must have the pieces to replay from the snapshot's raft index, and must not contradict the snapshot.
+    """
     if listed.state.last > chain.pieces[-1].last:
         return False
     is_reached = not listed.state.last or bool(pieces_to_replay(chain.pieces, listed.state.last))
@@ -253,9 +270,9 @@ def _covers_time(chain: Chain, moment: float | None) -> bool:
 
 
 def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None) -> str:
-    """Compare a hash with the running members.
+    """Compare a hash with the running members. Return why it is not verified, or an empty string if it matches.
 
-    Return why it could not be verified, or an empty string if it matches.
+    The hash is not verified if ``members`` is ``None``, the cluster has no quorum, or no member can compare it.
 
     :raises SnapshotError: the members had different data.
     """
@@ -284,6 +301,8 @@ def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], mo
 
     The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
     latest state is chosen by that order, and timestamps are ignored.
+
+    A chain that starts at the bootstrap needs no snapshot. The base is then a placeholder with an empty path.
     """
     newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None

@@ -26,6 +26,9 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
 
     Return an empty string if the variables have not changed, or if no problem is known.
 
+    Outside check mode, the test also writes to the repository and records its outcome on the host, see
+    ``check_new_variables``.
+
     :raises Unresponsive: the file system of the backup directory does not answer.
     """
     if not files or schedule.has_secrets(files):

@@ -102,6 +102,8 @@ def prepare(
 ) -> Hash | None:
     """Restore a snapshot into the staging directories of a member's data and WAL. The current data is not changed.
 
+    Previously staged data is discarded. The new data gets a restore note, and belongs to ``owner``.
+
     With ``rehearse``, first start etcd with the snapshot as a test, and return the hash of its content. Otherwise
     return ``None``.
 
@@ -140,6 +142,8 @@ def _move_wal(source: str, target: str) -> None:
 
 def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """Check that the disk of ``data_dir`` has room for ``copies`` restores of a snapshot of ``size`` bytes.
+
+    Each restore also needs space for a new WAL. The parent of the staging directory is created if it is missing.
 
     :raises Refused: there is not enough disk space.
     """
@@ -209,8 +213,10 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
 def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
-    The snapshot is moved into the backup directory once the data is in place. No snapshot is created if backups are not
-    scheduled. If there is not enough space, the member takes its own base snapshot later.
+    The snapshot and its description replace any earlier pending snapshot in a hidden subdirectory of the backup
+    directory, until ``publish_base_snapshot`` moves them. No snapshot is created if backups are not scheduled, or if
+    another user can change the backup directory. If there is not enough space, the member takes its own base snapshot
+    later.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
     prepared = datadir.staging_path(data_dir)
@@ -251,7 +257,10 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_
 
 
 def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
-    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first."""
+    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first.
+
+    The pending directory is removed afterwards. Nothing happens if there is no pending snapshot.
+    """
     waiting = _pending_snapshot_location(config_dir, data_dir)[1]
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         os.replace(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
@@ -261,7 +270,7 @@ def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
 def move_into_place(data_dir: str, wal_dir: str, now: float) -> list[str]:
     """Move the current data and WAL aside, and move the staged directories into place. Return the actions.
 
-    The server must be stopped.
+    The server must be stopped. The WAL is moved first, and is skipped if no separate WAL directory is staged.
 
     :raises DataError: no data was staged, or a directory cannot be moved.
     """
@@ -339,9 +348,10 @@ def _copy_member_data(data_dir: str, log_dir: str, copy: str) -> None:
 def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> list[str]:
     """Check a restored cluster, and return the actions.
 
-    Disarm the alarms of members that no longer exist, write and read a test key, and compare the hashes of all members
-    for at most ``limit`` seconds. A large database is not compared, because hashing would block the members for up to
-    minutes. All members have restored the same file, whose checksum was verified.
+    Disarm the alarms of members that no longer exist, write, read and delete a test key, and compare the hashes of the
+    members for at most ``limit`` seconds. Members that have not answered by then, or that follow a slow member, are not
+    compared. A large database is not compared, because hashing would block the members for up to minutes. All members
+    have restored the same file, whose checksum was verified.
 
     :raises ClientError: the cluster does not accept writes.
     :raises DataError: the members have different data.
@@ -369,7 +379,7 @@ def verify_cluster(clients: t.Sequence[Client], clock: Clock, limit: float) -> l
 def _collect_hashes(
     clients: t.Sequence[Client], revision: int, clock: Clock, limit: float
 ) -> dict[str, tuple[int, int]]:
-    """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time.
+    """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time and retrying on errors.
 
     A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member is
     slow, or after ``limit`` seconds.
@@ -392,6 +402,9 @@ def _collect_hashes(
 
 def copy_for_fetch(paths: t.Iterable[str], directory: str) -> list[str]:
     """Copy files to a directory of the connecting user, from which Ansible fetches them. Return the file names.
+
+    If this process runs as root, the copies belong to the directory's owner and have mode 0600. Otherwise they have
+    mode 0644.
 
     :raises DataError: there is not enough disk space.
     """

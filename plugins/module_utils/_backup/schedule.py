@@ -113,6 +113,7 @@ class Schedule:
     def __init__(
         self, service: str, config_dir: str, run: RunCommand, *, tool: HostTool | None = None, root: str = "/"
     ) -> None:
+        """Derive the unit names and the paths of the schedule's files from ``service`` and ``config_dir``."""
         units = os.path.join(root, "etc/systemd/system")
         self._unit = f"{service}-backup"
         self._log_unit = f"{service}-backup-log.service"
@@ -149,7 +150,7 @@ class Schedule:
         return [path for path in self._unit_paths if read_text(path) and not _is_managed_unit(path)]
 
     def digest(self) -> str:
-        """Return a SHA-256 digest of the installed units and configuration, for comparison with the desired state.
+        """Return a SHA-256 digest of the installed units, configuration and secrets, to compare with the desired state.
 
         The result is empty if the units are not running properly, or if they run another version of the host tool.
         """
@@ -159,13 +160,19 @@ class Schedule:
         return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
 
     def _is_outdated(self) -> bool:
-        """Return whether the units run the scripts of an earlier release, or a host tool other than the desired one."""
+        """Return whether the units run the scripts of an earlier release, or a host tool other than the desired one.
+
+        The result is false if this user may not read the files.
+        """
         with contextlib.suppress(PermissionError):
             return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
         return False
 
     def _runs_current_tool(self) -> bool:
-        """Return whether the units were started with the desired tool. Another module may have replaced the tool."""
+        """Return whether the units were started with the desired tool. Another module may have replaced the tool.
+
+        ``backup.pyz`` must be a trusted link to the current tool, and ``backup.sum`` must have that tool's checksum.
+        """
         is_linked = os.path.islink(self._tool_link) and os.readlink(self._tool_link) == self._tool.path
         if not is_linked or find_untrusted(self._tool_link) or not self._tool.is_current():
             return False
@@ -177,7 +184,11 @@ class Schedule:
         return f"{installed.checksum}\n" if installed is not None else ""
 
     def _install_tool(self, service_user: str) -> None:
-        """Install the tool, and point the link to it atomically: running units start the tool again at any time."""
+        """Install the host tool and point the link ``backup.pyz`` to it, unless no tool is requested.
+
+        The configuration directory is first given to root if ``service_user`` owns it. The link is replaced atomically,
+        because running units can start the tool again at any time.
+        """
         if not self._tool.is_requested:
             return
         reclaim_directory(self._config_dir, service_user)
@@ -214,6 +225,10 @@ class Schedule:
 
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
+
+        Both units are restarted and enabled if a file has changed, a unit is not running, or the tool is outdated. This
+        also repairs the interpreter link, and removes the scripts of earlier releases and metrics that no longer apply.
+        A backup directory of ``service_user`` is given to root. Check mode only returns the actions.
 
         :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer`` and
             ``log_service``. A file whose kind is missing is removed.
@@ -260,7 +275,13 @@ class Schedule:
         return [*actions, f"schedule {self._unit}"]
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
-        """Stop the units, and remove their files and metrics. Return the actions. The backups are kept."""
+        """Stop the units, and remove their files and metrics. Return the actions. The backups are kept.
+
+        Unit files that another tool has written are kept too. The result is empty if there is no schedule. Check mode
+        only returns the actions.
+
+        :raises ServiceError: a ``systemctl`` command failed.
+        """
         units = [path for path in self._unit_paths if _is_managed_unit(path)]
         own = [self._python, self._tool_link, self._started_checksum, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
@@ -278,7 +299,11 @@ class Schedule:
         return [f"remove the schedule {self._unit}"]
 
     def flush_log(self) -> None:
-        """Archive the WAL up to now by restarting the running archiver, which writes its buffer when it stops."""
+        """Archive the WAL up to now by restarting the running archiver, which writes its buffer when it stops.
+
+        Nothing happens if the archiver is not installed or not running, and failures are ignored. If other systemd jobs
+        would block the restart, the archiver is stopped, and its start is only queued.
+        """
         if not os.path.exists(self._paths["log_service"]):
             return
         if not blocking_units(self._log_unit, self._run):

@@ -44,7 +44,11 @@ class AutoTransport:
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call."""
+        """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call.
+
+        There is no switch for an https endpoint whose certificate is not validated. If the gRPC libraries are missing,
+        the gateway's error is raised, with a remedy that mentions them.
+        """
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except ClientError as error:
@@ -61,6 +65,7 @@ class AutoTransport:
         return grpc.call(rpc, request, timeout=timeout)
 
     def get(self, path: str, *, timeout: float | None = None) -> tuple[int, str]:
+        """Send an HTTP GET request over the current transport, and return the status and the body."""
         return self._transport.get(path, timeout=timeout)
 
     def close(self) -> None:
@@ -77,6 +82,9 @@ def is_gateway_failure(error: ClientError) -> bool:
 
 def check_certificate(endpoint: str, connection: Connection, *, transport: str) -> None:
     """Check that a server will still accept the client certificate after authentication is enabled.
+
+    No request is sent. With the ``transport`` ``auto``, a certificate with a common name passes if a gRPC transport can
+    be created.
 
     :raises Refused: the certificate has a common name, and only the gateway can be used.
     :raises InvalidInput: the certificate cannot be read.

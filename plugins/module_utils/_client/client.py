@@ -352,7 +352,10 @@ class Client:
         return self._get_prefix(prefix, limit)
 
     def _get_prefix(self, prefix: bytes, limit: int) -> KeyPage:
-        """Make one attempt of ``get_prefix``: read all pages at the revision of the first page."""
+        """Make one attempt of ``get_prefix``: read all pages at the revision of the first page.
+
+        :raises InvalidInput: there are more than ``MAX_KEYS`` keys, or their values exceed ``MAX_VALUE_BYTES``.
+        """
         keys = KeyRange.of_prefix(prefix)
         first = page = self.get_range(keys, limit=min(limit or _FIRST_PAGE_KEYS, _FIRST_PAGE_KEYS))
         number = min(limit or first.count, first.count)

@@ -43,7 +43,11 @@ class _EndpointReader:
         self.denied = False
 
     def read(self, request: t.Callable[[], _Read]) -> _Read | None:
-        """Return the result of ``request``, or ``None`` if the request failed or the reader is ``silent``."""
+        """Return the result of ``request``, or ``None`` if the request failed or the reader is ``silent``.
+
+        A failure is added to ``problems``, and rejected credentials set ``denied``. ``silent`` is set if the server is
+        unreachable or unavailable, or rejects the login. A learner's refusal sets ``silent`` without adding a problem.
+        """
         if self.silent:
             return None
         try:
@@ -151,6 +155,7 @@ class ClusterClient:
     """
 
     def __init__(self, endpoints: t.Sequence[str], client_of: t.Callable[[str], Client], *, whole: bool = True) -> None:
+        """Store the arguments, without duplicate endpoints. No connection is opened yet."""
         self._endpoints = tuple(dict.fromkeys(endpoints))
         self._client_of = client_of
         self._whole = whole
@@ -225,7 +230,10 @@ def require_endpoints(endpoints: t.Collection[str]) -> None:
 def create_cluster_client(
     params: t.Mapping[str, t.Any], connection: Connection, *, whole: bool = True
 ) -> ClusterClient:
-    """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``."""
+    """Create a ``ClusterClient`` from a module's options ``endpoints`` and ``transport``.
+
+    With ``whole``, the client also observes the members that are not in ``endpoints``.
+    """
     transport = params["transport"]
     return ClusterClient(params["endpoints"], lambda url: connect(url, connection, transport=transport), whole=whole)
 
@@ -233,7 +241,11 @@ def create_cluster_client(
 def request_from_any(clients: t.Sequence[Client], request: t.Callable[[Client], _Read]) -> _Read:
     """Call ``request`` with one client after another, and return the first result. The request must be idempotent.
 
-    :raises ClientError: no server could serve the request, or a server rejected it.
+    The next client is tried if a server is unreachable, unavailable, a learner or in another cluster, or if it rejects
+    the credentials. Any other error is raised at once.
+
+    :raises ClientError: a server rejected the request, or no server could serve it. In the second case, the error is
+        the first authentication error, or else the last error.
     """
     failures: list[ClientError] = []
     for client in clients:

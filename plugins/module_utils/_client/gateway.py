@@ -199,7 +199,10 @@ def response_error(endpoint: str, subject: str, status: int, body: str) -> Clien
 
 
 def error_class(status: int) -> type[ClientError]:
-    """Return the exception class for an HTTP error status."""
+    """Return the exception class for an HTTP error status.
+
+    A status that is not in ``_BY_STATUS`` means ``Unavailable`` from 500 on, and otherwise ``Rejected``.
+    """
     return _BY_STATUS.get(status) or (Unavailable if status >= http.client.INTERNAL_SERVER_ERROR else Rejected)
 
 
@@ -214,7 +217,10 @@ def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
 
 
 def _code_and_reason(body: str) -> tuple[int, str]:
-    """Return the gRPC code (0 if unknown) and the message in the body of an error response."""
+    """Return the gRPC code (0 if unknown) and the message in the body of an error response.
+
+    If the body is not a JSON object, the message is its first 300 characters, on one line.
+    """
     answer = json_object(body)
     if answer is None:
         return 0, " ".join(body.split())[:300]
@@ -239,6 +245,7 @@ class Deadline:
     """The deadline for a whole call, ``seconds`` from now."""
 
     def __init__(self, seconds: float) -> None:
+        """Start a deadline that ends ``seconds`` from now, by the monotonic clock."""
         self.seconds = seconds
         self._end = time.monotonic() + seconds
 
@@ -270,7 +277,13 @@ class GatewayTransport:
         self._http = _make_http(endpoint, connection)
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        """Make a call. If a user is set, log in first, and log in again whenever the token has become invalid."""
+        """Make a call, and return the decoded response. ``timeout`` covers all requests that the call needs.
+
+        If a user is set, log in first. If the token has become invalid, log in again and repeat the call, at most
+        ``_MAX_LOGIN_RETRIES`` times.
+
+        :raises ClientError: the login or the call failed.
+        """
         limit = self._limit(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
@@ -288,6 +301,10 @@ class GatewayTransport:
         return self._post(rpc, request, limit)
 
     def get(self, path: str, *, timeout: float | None = None) -> tuple[int, str]:
+        """Fetch an HTTP page such as ``/health`` without logging in, and return the HTTP status and the body.
+
+        :raises ClientError: no response arrived.
+        """
         return self._exchange("GET", path, None, {}, self._limit(timeout))
 
     def close(self) -> None:
@@ -301,6 +318,8 @@ class GatewayTransport:
         """Log in and store the token.
 
         If the password is wrong, try ``new_password``. The password that works is tried first from then on.
+
+        :raises ClientError: the login failed.
         """
         self._token = None
         try:
@@ -362,6 +381,8 @@ class GatewayTransport:
         """Connect unless the existing connection is still open, and set the socket's timeout to the remaining time.
 
         If the existing connection is readable before a request was sent, the server has closed it.
+
+        :raises OSError: the connection failed, or the deadline has already passed.
         """
         if self._http.sock is not None:
             with selectors.DefaultSelector() as selector:
@@ -388,6 +409,7 @@ def _enforce_deadline(sock: socket.socket, limit: Deadline) -> t.Iterator[None]:
     over = threading.Event()
 
     def cut() -> None:
+        """Record that the deadline has passed, and shut the socket down to interrupt a blocked read or write."""
         over.set()
         with contextlib.suppress(OSError):
             socket.socket.shutdown(sock, socket.SHUT_RDWR)
@@ -444,6 +466,9 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
 def tls_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that accepts the same certificates as etcd.
 
+    The context trusts ``ca_path`` or else the system's CAs, including an intermediate CA without its root. It presents
+    the client certificate, if any, and verifies nothing if ``validate_certs`` is false.
+
     :raises InvalidInput: a certificate or key file cannot be read.
     """
     try:
@@ -482,6 +507,8 @@ def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
 
 def _connection_error(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
     """Convert a socket, TLS or HTTP error to a ``ClientError`` that explains why no response arrived.
+
+    A certificate that is not trusted or is rejected gives ``Unauthenticated``. All other errors give ``Unreachable``.
 
     :param seconds: the timeout of the call.
     :param identified: whether a client certificate is configured; ``None`` without TLS, or if the handshake did not

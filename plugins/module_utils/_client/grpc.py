@@ -55,7 +55,7 @@ class GrpcTransport(GatewayTransport):
     """
 
     def __init__(self, endpoint: str, connection: Connection) -> None:
-        """Create the transport without connecting.
+        """Create the transport without connecting, and import the gRPC libraries.
 
         :raises InvalidInput: the URL or a certificate file is not valid, or ``validate_certs`` is off for an https URL.
         :raises LibraryMissing: a library is missing.
@@ -71,11 +71,17 @@ class GrpcTransport(GatewayTransport):
         self._channel: t.Any = None
 
     def close(self) -> None:
+        """Close both the HTTP connection and the gRPC channel. A later call opens them again."""
         super().close()
         self._close_channel()
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
-        """Send one call over gRPC, and return the response in the gateway's JSON format."""
+        """Send one call over gRPC with the current token, and return the response in the gateway's JSON format.
+
+        The channel is opened on first use, and is closed if the server is unreachable.
+
+        :raises ClientError: the call failed.
+        """
         method = self._messages.method(rpc)
         if self._channel is None:
             self._channel = self._make_channel()
@@ -99,7 +105,10 @@ class GrpcTransport(GatewayTransport):
             self._channel = None
 
     def _make_channel(self) -> t.Any:
-        """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS."""
+        """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS.
+
+        :raises InvalidInput: a certificate or key cannot be read.
+        """
         url = urlsplit(self.endpoint)
         target = f"dns:///{bracketed(url.hostname or '')}:{url.port or DEFAULT_PORT}"
         if url.scheme == "http":
@@ -149,6 +158,8 @@ def is_installed(requirements: t.Sequence[str]) -> bool:
 
     If ``requirements`` is not empty, the virtual environment must also have been created with exactly these
     requirements.
+
+    The role's virtual environment is first added to ``sys.path``, if it exists.
     """
     _add_venv_to_path()
     made_with = read_text(os.path.join(_VENV, "requirements.txt")).splitlines() if requirements else []
@@ -165,6 +176,8 @@ def _add_venv_to_path() -> None:
 @functools.lru_cache(maxsize=None)
 def _import_grpc() -> t.Any:
     """Import and return the ``grpc`` module.
+
+    First set defaults for the ``GRPC_*`` environment variables, and add the role's virtual environment to ``sys.path``.
 
     :raises LibraryMissing: this Python cannot import the module.
     """

@@ -91,6 +91,11 @@ class Messages:
     """
 
     def __init__(self) -> None:
+        """Import the descriptors of ``etcd3``, copy them to a separate pool, and add the missing definitions.
+
+        Unless the environment chooses another implementation of protobuf, this selects the pure Python implementation
+        for the whole process.
+        """
         # With protobuf 4 and newer, etcd3's generated code only works with the pure Python implementation.
         os.environ.setdefault("PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION", "python")
         with warnings.catch_warnings():
@@ -116,11 +121,13 @@ class Messages:
         request, response = self._class(described.input_type), self._class(described.output_type)
 
         def encode(words: t.Mapping[str, t.Any]) -> bytes:
+            """Serialize a request from the gateway's JSON format to protobuf, ignoring unknown fields."""
             # Like the gateway, ignore fields that this version does not have.
             message = self._json.ParseDict(dict(words), request(), ignore_unknown_fields=True)
             return t.cast("bytes", message.SerializeToString())
 
         def decode(data: bytes) -> dict[str, t.Any]:
+            """Parse a protobuf response into the gateway's JSON format."""
             message = response.FromString(data)
             return t.cast("t.Dict[str, t.Any]", self._json.MessageToDict(message, preserving_proto_field_name=True))
 
@@ -136,7 +143,8 @@ class Messages:
 def _add_missing_definitions(file: t.Any) -> None:
     """Add the missing messages, fields, enums and methods to a ``FileDescriptorProto``, in place.
 
-    Each item is checked separately, because a newer ``etcd3`` may already have some of them.
+    Each item is checked separately, because a newer ``etcd3`` may already have some of them. The fields whose declared
+    type has changed (``_TYPES``) are updated too.
     """
     messages = {message.name: message for message in file.message_type}
     for name, fields in _FIELDS.items():

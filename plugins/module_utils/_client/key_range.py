@@ -107,7 +107,8 @@ def from_base64(value: t.Any) -> bytes:
 def is_stored_as(stored: bytes, value: t.Any) -> bool:
     """Return whether the stored bytes represent ``value``.
 
-    A string must match exactly. Other values are compared as JSON, ignoring whitespace and the order of keys.
+    A string must match exactly. Other values are compared as JSON, ignoring whitespace and the order of keys. The
+    stored strings ``True`` and ``False``, which earlier releases wrote, count as booleans.
     """
     if isinstance(value, str):
         return stored == to_bytes(value)

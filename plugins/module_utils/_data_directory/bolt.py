@@ -58,6 +58,10 @@ class Database:
     """
 
     def __init__(self, path: str) -> None:
+        """Open the file, and read the page size and the root from its meta pages, of which the newer page counts.
+
+        :raises DataError: the file is not a bbolt database, or cannot be read.
+        """
         self._path = path
         try:
             self._file = open_descriptor(path)
@@ -107,7 +111,10 @@ class Database:
             raise DataError(f"{self._path} is damaged: {error}.") from error
 
     def _applied(self) -> tuple[int, int]:
-        """Return the result of ``applied``, without converting parse errors."""
+        """Read the applied raft index and the revision of the last write, without converting parse errors.
+
+        The revision is the revision of the last stored key, or of the last scheduled compaction if that is higher.
+        """
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
         # If the last write deleted a key, a compaction may have removed its tombstone.
         compacted = _main_revision(meta.get(b"scheduledCompactRev", b""))

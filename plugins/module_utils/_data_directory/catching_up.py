@@ -60,6 +60,8 @@ def useful_work(usage: Usage, stored_bytes: int, received_bytes: int) -> float:
 
     CPU time and disk I/O are capped at what the size of the data can explain, so that a server in a loop stops making
     progress.
+
+    Time in the run queue counts as CPU time, up to ``_QUEUE_FACTOR`` times the real CPU time.
     """
     megabytes = (stored_bytes + received_bytes) / 1e6
     computed = usage.cpu_seconds + min(usage.queued_seconds, _QUEUE_FACTOR * usage.cpu_seconds)
@@ -103,7 +105,7 @@ def stuck_term(data: ObservedData) -> int:
 
     Every leader begins its term with an entry. A server that ``failed_to_publish`` has had enough time to receive that
     entry, or the beginning of a snapshot. The result is 0 for a new member, which has no entries that could contradict
-    the leader.
+    the leader. It is also 0 if a snapshot is arriving, the server voted for itself, or the WAL cannot be read.
     """
     if not data.initialised or received_size(data.path):
         return 0

@@ -101,6 +101,8 @@ def forgotten_promotion(path: str, wal: str, begin: int) -> int:
 
     etcd 3.5.1 to 3.5.19 did not write promotions to the database. etcd 3.6 reads the members from the database, and
     corrects them only from a raft snapshot.
+
+    If the database cannot be read, all promotions count as missing from it.
     """
     promotions = {
         member_id: index
@@ -128,7 +130,7 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 def known_members(path: str) -> dict[str, str]:
     """Return one peer URL by member name for the current members and for the members from before a restore.
 
-    ``path`` is the data directory. Its fence record and its database are read.
+    ``path`` is the data directory. Its fence record and its database are read. An unreadable database is ignored.
     """
     members = dict(read_record(path).members)
     # the database is missing or changing
@@ -201,7 +203,10 @@ def observe(
 ) -> ObservedData:
     """Return the state of the data directory ``path``, whose WAL is in ``wal_path`` or by default in ``member/wal``.
 
-    Unreadable data is reported as ``initialised`` with a ``problem``, because it must not be treated as empty.
+    The state is ``absent``, ``empty``, ``incomplete`` or ``initialised``. For initialised data, the result also has the
+    member and cluster IDs, the restore note, the index of the newest raft snapshot, and whether the data is from a
+    default member that was never used. Unreadable data is reported as ``initialised`` with a ``problem``, because it
+    must not be treated as empty.
 
     :param last_index: also read the term and index of the last WAL entry, and the peer URLs of the members.
     :param v2_requests: also search the newest raft snapshot and the WAL after it for use of the v2 API, and for a
@@ -428,6 +433,9 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
     """Return ``data`` with its ``v2_*`` fields set from a raft snapshot and the WAL entries after it.
 
     ``snapshot`` is the path of the raft snapshot, or an empty string. ``begin`` is its raft index.
+
+    ``v2_index`` is the index of the last v2 request. ``v2_reads`` means reads or requests for hidden keys,
+    ``v2_writes`` means other writes that are not etcd's own, and ``v2_keys`` means that the raft snapshot has v2 keys.
     """
     last, reads, writes = 0, False, False
     for index, request in _v2_entries(data.wal_path, begin):

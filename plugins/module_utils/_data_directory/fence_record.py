@@ -31,9 +31,8 @@ PEER_URL = re.compile(r"https?://(?:[\w.-]+|\[[0-9a-fA-F:.]+\]):\d{1,5}/?", re.A
 def read_record(data_dir: str) -> FenceRecord:
     """Read a member's fence record from ``fencing.json``, or else from the restore note.
 
-    Without either, it is empty.
-
-    The service user can write both files, so invalid entries are dropped.
+    The record is empty if neither file is valid. The service user can write both files, so invalid peer URLs and
+    cluster IDs are dropped.
     """
     note = read_restore_note(data_dir)
     record = FenceRecord(dict(note.members), note.former_ids)

@@ -119,6 +119,8 @@ def commit_all_entries(wal: str) -> int:
     Without its peers, a member cannot know whether its last entries were committed. Acknowledged entries must be
     applied, and etcd's guarantees allow unacknowledged entries to be applied too.
 
+    The new records overwrite any incomplete record at the end of the last WAL file.
+
     :raises DataError: the WAL has no readable entries.
     """
     path = segments(wal)[-1]

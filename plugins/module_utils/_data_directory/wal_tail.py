@@ -141,12 +141,13 @@ def is_valid(log: str, position: Position) -> bool:
 def read_new_records(log: str, position: Position, reached: int, raft: int) -> NewRecords:
     """Read the next block of complete records after ``position`` from the WAL directory ``log``.
 
-    The result has no records if there are no new ones.
+    At the end of a WAL file, reading continues in the next file. Raft snapshot records are replaced with fillers. The
+    result has no records if there are no new ones.
 
     :param reached: the raft index of the last entry before ``position``.
     :param raft: the index of a raft snapshot. Entries up to this index may be missing.
-    :raises Gap: other records are missing. Either etcd deleted them before they were read, or the member received a
-        snapshot from its leader.
+    :raises Gap: a record is damaged, or other records are missing. Either etcd deleted them before they were read, or
+        the member received a snapshot from its leader.
     """
     # List the later files before reading: a WAL file is complete once the next file exists.
     following = [name for name in segment_names(log) if name > position.segment]
@@ -267,7 +268,7 @@ def _build_new_records(
 ) -> NewRecords:
     """Build the ``NewRecords`` for the frames in a block that was read at ``position``.
 
-    See ``read_new_records`` for the parameters.
+    Raft snapshot records are replaced with fillers. See ``read_new_records`` for ``reached`` and ``raft``.
 
     :raises Gap: entries are missing, or the member received a snapshot from its leader.
     """

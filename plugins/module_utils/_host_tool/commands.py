@@ -17,7 +17,11 @@ _EXIT_NOT_FOUND = 127  # as in shells
 def run_command(
     args: list[str], *, cwd: str | None = None, data: str | None = None, environ_update: dict[str, str] | None = None
 ) -> tuple[int, str, str]:
-    """Run a command, and return its exit status, standard output and standard error."""
+    """Run a command, and return its exit status, standard output and standard error.
+
+    ``data`` is sent to standard input. If the command cannot be started, return the status 127 and the reason instead
+    of raising an exception.
+    """
     try:
         done = subprocess.run(
             args,

@@ -31,7 +31,11 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     """Drain the members of this machine, or start them again with ``--back``, and return the exit status.
 
     The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
-    for other failures. If a member cannot be drained, the members that were already stopped are started again.
+    for other failures. If a member cannot be drained, the members that were already stopped are started again. With
+    ``--reboot``, the machine reboots after the drain.
+
+    A call from a systemd unit only affects the member in ``config_dir``, and waits for the units that stop before it.
+    With ``--module``, a request of an earlier release is answered instead.
     """
     options = _parse(arguments)
     if options.module:
@@ -106,7 +110,10 @@ def _wait_for_earlier_units(config_dir: str) -> None:
 
 
 def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:
-    """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status."""
+    """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status.
+
+    The status is 0 on success, 75 for a temporary failure, 130 after an interrupt, and otherwise 1.
+    """
     try:
         outcome = change_state(config_dir, state, wait_seconds)
     except KeyboardInterrupt:

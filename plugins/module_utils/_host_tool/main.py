@@ -28,7 +28,11 @@ _EXIT_USAGE = 2
 
 
 def main(arguments: t.Sequence[str]) -> int:
-    """Run a subcommand, and return the exit status."""
+    """Run the subcommand in ``arguments``, and return the exit status.
+
+    The subcommands are ``drain``, ``fence``, ``snapshot``, ``log``, ``keep`` and ``copy-binaries``. For an unknown
+    subcommand or a missing argument, print the usage and return 2.
+    """
     subcommand = arguments[0] if len(arguments) > 1 else ""
     if subcommand == "drain":
         from . import drain

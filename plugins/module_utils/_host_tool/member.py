@@ -49,7 +49,8 @@ class Outcome:
 def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
     """Drain (``away``) or start (``back``) the member of an instance. Errors are returned, not raised.
 
-    ``wait_seconds`` is the timeout of the quorum gate.
+    The change holds the instance's lock, and is recorded in ``changes.log``. The options come from ``config_dir``, and
+    the connection from the environment. ``wait_seconds`` is the timeout of the quorum gate.
     """
     try:
         options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}

@@ -30,6 +30,7 @@ class ArgumentSpec(t.Dict[str, t.Any]):
     """
 
     def __init__(self, own: t.Mapping[str, t.Any], *shared: ArgumentSpec, **rules: t.Any) -> None:
+        """Merge the ``shared`` specs, then ``own`` and ``rules``. Dictionaries are updated, and lists are joined."""
         super().__init__()
         for part in (*shared, {"argument_spec": own, **rules}):
             for name, entries in part.items():
@@ -43,6 +44,9 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     ``act`` returns the result, which may include ``diff`` and ``warnings`` for Ansible to show. A ``QuorumError`` makes
     the module fail with the error's message, remedy and details. ``errors`` are further exception types whose messages
     are meant for users.
+
+    Check mode is supported, and ``changed`` defaults to false. Secret options are hidden in the result, and control
+    characters are escaped in errors and warnings.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
     try:
@@ -111,6 +115,8 @@ def login_spec() -> ArgumentSpec:
 
 def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
     """Build the connection settings from the options of ``connection_spec``.
+
+    Certificate paths are corrected if the role has moved the files, and the cluster ID is normalized.
 
     :raises InvalidInput: a user has no password, or the timeout or the cluster ID is not valid.
     """
@@ -198,7 +204,10 @@ def backups_spec() -> ArgumentSpec:
 
 
 def _user_fallback() -> str:
-    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``."""
+    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``.
+
+    :raises AnsibleFallbackNotFound: the variable has no user name.
+    """
     name = os.environ.get("ETCDCTL_USER", "").partition(":")[0]
     if not name:
         raise AnsibleFallbackNotFound
@@ -206,7 +215,10 @@ def _user_fallback() -> str:
 
 
 def _password_fallback() -> str:
-    """Return ``ETCDCTL_PASSWORD``, or else the password in ``ETCDCTL_USER``."""
+    """Return ``ETCDCTL_PASSWORD``, or else the password in ``ETCDCTL_USER``.
+
+    :raises AnsibleFallbackNotFound: neither variable has a password.
+    """
     password = os.environ.get("ETCDCTL_PASSWORD")
     if password is not None:
         return password

@@ -96,7 +96,13 @@ def _start(work: t.Callable[[], Result]) -> str:
 
 
 def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
-    """Run ``work`` in the detached child process, then offer the outcome on ``listener`` until a caller confirms it."""
+    """Run ``work`` in the detached child process, then offer the outcome on ``listener`` until a caller confirms it.
+
+    The process starts its own session, with its standard streams on /dev/null. The outcome is the result or the
+    exception as JSON, and only a caller of the same user receives it.
+
+    :raises socket.timeout: no caller has connected for ``_OUTCOME_RETENTION_SECONDS``.
+    """
     os.setsid()
     nowhere = os.open(os.devnull, os.O_RDWR)
     for stream in range(3):  # Ansible waits until no process has the module's streams open

@@ -24,6 +24,10 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
     Return a dictionary that the module must add to its result. It contains an ``invocation`` with a placeholder for
     each secret option, and is empty if no secret option is set. This is safe because no result of this collection
     contains a password, except in the ``invocation`` that Ansible would add.
+
+    The values of ``_MIXED_OPTIONS`` are unmasked too, and the values of other secret dictionaries and lists stay
+    masked. With ansible-core 2.22 and newer, passwords of at least ``_DISTINCT_PASSWORD_LENGTH`` characters stay masked
+    in the output.
     """
     secrets: list[tuple[str, t.Any]] = []
     shown = _replace_secrets(module.argument_spec, module.params, secrets)

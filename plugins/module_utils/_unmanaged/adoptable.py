@@ -33,6 +33,7 @@ class AdoptableService(Service):
     def __init__(
         self, systemd: SystemdService, run: RunCommand, data_dir: str, files: Files, *, former_data_dir: str = ""
     ) -> None:
+        """Wrap ``systemd``, copy its name, path and dependents, and start without any known supervisor."""
         self.name = systemd.name
         self.path = systemd.path
         self.dependents = systemd.dependents
@@ -82,7 +83,10 @@ class AdoptableService(Service):
         return changed
 
     def pause(self) -> None:
-        """Stop the server, but leave its container's restart policy unchanged. A static pod is stopped permanently."""
+        """Stop the unit and the server, but leave the restart policy of the server's container unchanged.
+
+        A static pod is stopped permanently.
+        """
         observed = self.observed()
         self._systemd.stop()
         keeper = self._supervisor_by_pid.get(observed.main_pid) or observed.keeper
@@ -129,8 +133,10 @@ class AdoptableService(Service):
     def _with_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.
 
-        If the server runs in a container, it becomes the main process, because the main process of another tool's unit
-        may only be waiting for that container. If the server is down, the supervisor that could start it is added.
+        If the server runs in a container, it becomes the active main process, and its supervisor is remembered. The
+        main process of another tool's unit may only be waiting for that container. If a rollback has asked a supervisor
+        to restart the server, the state is ``activating``. Otherwise, if the server is down, the supervisor that could
+        start it is added.
         """
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
@@ -149,6 +155,9 @@ class AdoptableService(Service):
 
         For example, kubeadm rewrites the manifest, and the kubelet may then start before the unit at boot. Kubespray
         rewrites its unit.
+
+        If that supervisor's server has the WAL open, it becomes the active main process, and its supervisor is
+        remembered. Otherwise an active manifest only adds the supervisor to the state.
         """
         keeper = self._previous_supervisor()
         has_manifest = keeper is not None and has_active_manifest(keeper)

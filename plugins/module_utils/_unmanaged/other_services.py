@@ -30,6 +30,7 @@ _SYSTEM_CONTAINER_CGROUP = re.compile(
 def find_owning_product(pid: int) -> Supervisor | None:
     """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
 
+    The products are RKE 2, OpenShift, k0s, a snap, a system container, a Kubernetes pod that is not static, and NixOS.
     Return ``None`` for any other server, such as a static pod of kubeadm.
     """
     words = _process.arguments(pid) or ()

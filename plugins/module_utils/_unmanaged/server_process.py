@@ -33,9 +33,14 @@ _PATH = re.compile(r"(?:(?<=^)|(?<=[,=]))/[^,]*")
 
 
 def with_host_paths(process: ObservedProcess, keeper: Supervisor) -> ObservedProcess:
-    """Return a containerized process with the paths and listen URLs in its settings converted to the host's view."""
+    """Return a containerized process with the paths and listen URLs in its settings converted to the host's view.
+
+    The result also has ``keeper`` as its supervisor. Its executable has the prefix ``container:``, and never counts as
+    replaced.
+    """
 
     def replaced(match: t.Match[str]) -> str:
+        """Return the host's path for a matched container path, or the unchanged path if the host has none."""
         return host_path(process.pid, match.group()) or match.group()
 
     environment = {name: _PATH.sub(replaced, value) for name, value in process.environment.items()}
@@ -53,8 +58,9 @@ def read_surroundings(
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
 
-    The result maps each setting, such as a unit directive, to its values. Settings in ``drop_ins`` are left out,
-    because drop-ins stay in effect.
+    The settings come from ``unit``, the process's environment and output, the other commands in its unit, and the
+    options and network neighbours of its container. The result maps each setting, such as a unit directive, to its
+    values. Settings in ``drop_ins`` are left out, because drop-ins stay in effect.
     """
     own = {
         **unit_directives(unit),

@@ -28,14 +28,19 @@ _IDENTIFYING_FLAG = re.compile(r"--(?:data-dir|name|initial-advertise-peer-urls)
 
 
 def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
-    """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches."""
+    """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches.
+
+    A manifest matches if it has the server's flags for the data directory, name and peer URLs, even if the manifest was
+    moved away. The supervisor may have a ``problem``, see ``_find_pod``.
+    """
     return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 
 
 def find_pod_by_data_dir(data_dir: str) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this data directory, or ``None`` if no manifest matches.
 
-    The server need not be running.
+    The server need not be running. A manifest that was moved away matches too, and then the supervisor has no
+    ``problem``.
     """
     keeper = _find_pod(["--data-dir=", f"path: {data_dir}\n"])
     # If the manifest has already been moved away, no problem prevents an adoption.
@@ -107,6 +112,10 @@ def restore(manifest: str) -> None:
 
 
 def _move(source: str, target: str) -> None:
+    """Rename a manifest, and sync the target directory.
+
+    :raises ServiceError: the manifest cannot be moved.
+    """
     with reporting_os_errors(source, f"moved to {target}", ServiceError):
         os.rename(source, target)
         sync(os.path.dirname(target))
@@ -116,6 +125,8 @@ def _find_manifest(directory: str, words: t.Sequence[str]) -> str:
     """Return the name of the first file in ``directory`` that contains all ``words``, or an empty string.
 
     This is a plain text search, because not every host has a YAML parser.
+
+    Hidden files are ignored, and nothing matches if ``words`` is empty.
     """
     names = sorted(os.listdir(directory)) if words and os.path.isdir(directory) else []
     for name in names:

@@ -50,6 +50,9 @@ def find_containerized_server(directories: t.Iterable[str]) -> int:
 def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a running server in a container, with any problem that prevents an adoption.
 
+    The supervisor is the first that applies of: a product that owns the server, the kubelet, a Docker or Podman
+    container, and an unsupported runtime.
+
     :param service: the name of the unit that would replace the supervisor.
     """
     keeper = (
@@ -67,7 +70,8 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | Non
 def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
     """Return the problem and remedy if a server would lose its data or its clients without its container.
 
-    Both strings are empty if there is no such problem.
+    That is the case if the data is only in the container, its volume is only mounted while the container runs, its pod
+    does not use the host's network, or its client port is not published. Otherwise both strings are empty.
     """
     if not host_data_dir(pid):
         return (
@@ -94,7 +98,8 @@ def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
 def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
-    Such a supervisor may start the server again at any time.
+    The supervisor is the kubelet or a container, and may start the server again at any time. The result includes any
+    problem that prevents ``service`` from replacing it. A directory without member data has no supervisor.
 
     :param service: the unit that would replace the supervisor. This unit may currently run the container.
     """
@@ -107,7 +112,11 @@ def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Su
 
 
 def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunCommand) -> Supervisor | None:
-    """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it."""
+    """Return the supervisor with the problem, if any, that prevents the unit ``service`` from replacing it.
+
+    There is a problem if a unit with another name runs the container, or if the container would start at the next boot
+    and that cannot be prevented. ``None``, and a supervisor that already has a problem, are returned unchanged.
+    """
     if keeper is None or keeper.problem:
         return keeper
     problem = remedy = ""
@@ -123,7 +132,10 @@ def _with_takeover_problem(keeper: Supervisor | None, service: str, run: RunComm
 
 
 def _can_disable_restarts(keeper: Supervisor, run: RunCommand) -> bool:
-    """Return whether a container with a restart policy can be kept from starting at the next boot."""
+    """Return whether a container with a restart policy can be kept from starting at the next boot.
+
+    That is possible if the engine can change the restart policy, or if ``podman-restart.service`` is not enabled.
+    """
     if Engine(keeper.kind, run).can_set_restart_policy():
         return True
     return run(["systemctl", "is-enabled", "--quiet", _PODMAN_RESTART])[0] != 0
@@ -136,9 +148,11 @@ def host_data_dir(pid: int) -> str:
 
 
 def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
-    """Return the Docker or Podman container in which a process runs, as a supervisor, or ``None``.
+    """Return the unmanaged Docker or Podman container in which a process runs, as a supervisor, or ``None``.
 
-    The result includes the published ports and any problem that prevents an adoption.
+    The result includes the unit that runs the container, the published ports, and any problem that prevents an
+    adoption: a scheduler would replace the container, its data is in an anonymous volume that is deleted with it, or it
+    shares another container's network.
     """
     ancestors = {pid, *_process.ancestors(pid)}
     for engine in (Engine(name, run) for name in ENGINES):

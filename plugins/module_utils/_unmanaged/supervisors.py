@@ -49,13 +49,16 @@ class StaticPodDriver:
     keeper: Supervisor
 
     def retire(self) -> list[str]:
+        """Move the manifest out of the manifest directory, and return a note that says where it is kept."""
         _static_pods.remove_manifest(self.keeper.name)
         return [f"the manifest of the static pod is kept in {_static_pods.moved_manifest_path(self.keeper.name)}"]
 
     def restore(self) -> None:
+        """Move the manifest back, so that the kubelet runs the pod again."""
         _static_pods.restore(self.keeper.name)
 
     def reaction_seconds(self) -> float:
+        """Return ``KUBELET_DELAY_SECONDS`` while the manifest is in the manifest directory, and otherwise 0."""
         return KUBELET_DELAY_SECONDS if _static_pods.has_active_manifest(self.keeper) else 0.0
 
 
@@ -68,6 +71,10 @@ class ContainerDriver:
     service: Service
 
     def retire(self) -> list[str]:
+        """Disable the container's restart policy and stop the container, if it still exists. Return no notes.
+
+        :raises ServiceError: the engine failed. If the container did not stop, its restart policy is restored.
+        """
         name, restart_policy = self.keeper.name, self.keeper.restarts
         if not self.engine.described(name):  # the container's unit may have removed the container
             return []
@@ -82,6 +89,7 @@ class ContainerDriver:
         return []
 
     def restore(self) -> None:
+        """Restart the unit that runs the container, or else restore the container's restart policy and start it."""
         if self.keeper.unit:
             self.service.restart()
             return
@@ -90,6 +98,7 @@ class ContainerDriver:
         self.engine.start_container(self.keeper.name)
 
     def reaction_seconds(self) -> float:
+        """Return 0, because ``retire`` stops a container before it returns."""
         return 0.0
 
 
@@ -102,6 +111,8 @@ class SupervisorControl:
 
     def stop(self, keeper: Supervisor, pid: int, keep: t.Callable[[], None] = lambda: None) -> list[str]:
         """Stop a server permanently, and wait until its process has exited. Return notes for the user.
+
+        Without a PID, wait for as long as the supervisor may still start the server.
 
         :param pid: the PID of the server, or 0 for a server that is down but that its supervisor might start again.
         :param keep: a keep-alive callback, which is called repeatedly during the wait.
@@ -140,6 +151,7 @@ class SupervisorControl:
         self._driver(keeper).restore()
 
     def _driver(self, keeper: Supervisor) -> SupervisorDriver:
+        """Return the driver for the supervisor's kind: a static pod for the kubelet, and otherwise a container."""
         if keeper.kind == _static_pods.KUBELET:
             return StaticPodDriver(keeper)
         return ContainerDriver(keeper, Engine(keeper.kind, self._run), self._service)

@@ -53,7 +53,11 @@ class Access:
         return cls(about.get(b"authEnabled") == b"\x01", revision or 1, users, roles)
 
     def apply(self, request: Request) -> bool:
-        """Apply a request as etcd does, and return whether it changed anything."""
+        """Apply a request as etcd does, and return whether it changed anything.
+
+        Nothing changes for a request that does not concern authentication, or whose sender lacks the role root while
+        authentication is enabled. A change advances ``revision``, unless it enables authentication.
+        """
         change = _CHANGES.get(request.field)
         if change is None or (self.enabled and _ROOT not in self.users.get(request.user.encode(), ())):
             return False
@@ -178,6 +182,9 @@ class Membership:
         """Apply a membership change as etcd does, and return whether it succeeded.
 
         Return ``None`` for an additional learner, because etcd's setting ``max-learners`` decides in that case.
+
+        The change adds, promotes, updates or removes a member. It fails for a removed ID, an ID that is added twice or
+        is unknown, the peer URL of another member, and the promotion of a voter.
         """
         change = fields(request.body)
         kind, identifier = number(change.get(2)), number(change.get(3))
@@ -227,12 +234,11 @@ def is_simulated(request: Request) -> bool:
 
 
 def find_applied(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
-    """Find the authentication and membership requests that etcd has applied.
+    """Map the raft index of each applied authentication or membership request to whether that result is certain.
 
-    Map their raft indexes to the certainty.
-
-    A request that was certainly rejected is omitted. If the simulation does not lead from the state ``before`` to the
-    state ``after``, all requests for the part that differs are included as uncertain (``False``).
+    The requests are simulated on a copy of ``before``, both with and without the empty key ranges that etcd 3.4
+    accepts. A request that was certainly rejected is omitted. If the simulation does not lead to the state ``after``,
+    all requests for the part that differs are included as uncertain (``False``).
     """
     own = [request for request in requests if is_simulated(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]

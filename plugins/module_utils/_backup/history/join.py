@@ -36,7 +36,8 @@ _MAX_AMBIGUOUS_WRITES = 6  # how many consecutive writes may be ambiguous betwee
 def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.Iterator[Write]:
     """Group key changes that are sorted by revision, and yield one ``Write`` for each revision.
 
-    The changes of keys that begin with one of ``prefixes`` are also collected in ``Write.own``.
+    ``Write.changes`` is limited to ``_MAX_COMPARED_CHANGES``. The changes of keys that begin with one of ``prefixes``
+    are counted, their common prefix is determined, and the first ``MAX_SHOWN_CHANGES`` are collected in ``Write.own``.
     """
     for revision, of_write in itertools.groupby(changes, key=lambda change: change.revision):
         first: list[KeyRevision] = []
@@ -107,7 +108,7 @@ def match_writes(
         return found if ahead[made] is not _NONE else _NOTHING
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:
-        """Yield and drop the pending writes before the number ``end``, each with its possible requests."""
+        """Yield the pending writes before ``end`` with their possible requests, drop them, and update ``leases``."""
         makers = _possible_requests(steps, possible)
         for number in range(min(ahead), end):
             write = ahead.pop(number)

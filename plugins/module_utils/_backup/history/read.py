@@ -158,6 +158,7 @@ class _Portion:
     """A collector for the requests in one portion of the WAL, and for their times."""
 
     def __init__(self, part: Part, index: int, revision: int) -> None:
+        """Start a portion of ``part`` without requests, after the applied raft ``index`` and ``revision``."""
         self.requests: list[Request] = []
         self.names: dict[str, str] = {}  # member names by ID
         self.cluster_id = part.replay.base.cluster_id
@@ -165,9 +166,10 @@ class _Portion:
         self._times: list[_Time] = []
 
     def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
-        """Record the requests and times of a piece, and return its records for the replay.
+        """Record the requests, member names and times of a piece, and return its records for the replay.
 
-        Compactions that would remove revisions of this portion are left out.
+        The requests and times of entries that a new leader has replaced are dropped. Compactions that would remove
+        revisions of this portion are left out of the returned records.
         """
         while content.first and self._times and self._times[-1].last >= content.first:
             self._times.pop()
@@ -177,7 +179,11 @@ class _Portion:
         return adapt_for_replay(records, content.checksum, bytes.fromhex(content.metadata), self._keeps)
 
     def _keeps(self, entry: Fields) -> bool:
-        """Record an entry's request and member name. Return false if it compacts revisions of this portion."""
+        """Record an entry's request and member name. Return false if it compacts revisions of this portion.
+
+        Recorded requests at this index or later are dropped first, because a new leader has replaced them. A request
+        that was applied before this portion is not recorded.
+        """
         index = number(entry.get(3))
         while index and self.requests and self.requests[-1].entry >= index:
             self.requests.pop()  # a new leader has replaced this entry
@@ -217,6 +223,9 @@ class Reader:
 
     def read(self, part: Part) -> None:
         """Replay a part of the WAL, and add its matching changes to ``changes``.
+
+        A temporary etcd server applies the WAL in portions, in a scratch directory. Reading stops early once
+        ``is_full`` is true. ``total`` and the known member names are updated too.
 
         :raises SnapshotError: the part is damaged, or etcd does not start with it.
         """
@@ -290,6 +299,9 @@ class Reader:
     ) -> t.Iterator[_Event]:
         """Return the events that the requests caused, in WAL order.
 
+        Requests in ``refusals`` are skipped, as are authentication and membership requests that are not in ``done``.
+        ``leases`` is updated while the result is consumed.
+
         :param done: the result of ``find_applied`` for these requests.
         :param revision: the revision before the first request.
         """
@@ -313,7 +325,10 @@ class Reader:
         )
 
     def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
-        """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``."""
+        """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``.
+
+        Events that an earlier part has covered are skipped. Each match increases ``total``, even beyond the limit.
+        """
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)
         for event in events:

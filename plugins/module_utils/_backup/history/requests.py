@@ -226,6 +226,9 @@ def describe_request(request: Request, names: t.Mapping[str, str]) -> tuple[str,
     """Return the kind and a description of a request that changes no keys, or two empty strings if it is not reported.
 
     ``names`` are the member names by ID.
+
+    Reported requests are changes of members, users, roles, permissions, authentication, alarms and the cluster version,
+    and compactions.
     """
     asked = fields(request.body)
     if request.field == 0:

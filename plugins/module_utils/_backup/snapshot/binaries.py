@@ -77,6 +77,11 @@ class Binaries:
         image: str = "",
         owner: Ids | None = None,
     ) -> None:
+        """Store the arguments, and prepare etcdctl's environment without inherited ``ETCD*`` variables or a proxy.
+
+        ``owner`` defaults to the result of ``find_owner`` for ``data_dir``. ``endpoint`` is the first of
+        ``ETCDCTL_ENDPOINTS``, or ``http://127.0.0.1:2379``.
+        """
         self.owner = owner or find_owner(data_dir)
         self.directory, self.data_dir, self.image = directory, data_dir, image
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
@@ -155,7 +160,11 @@ class Binaries:
             raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")
 
     def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
-        """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
+        """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr.
+
+        :param endpoint: the endpoint to use instead of the default endpoint.
+        :raises SnapshotError: the binary is not trusted, cannot be started, or makes no progress.
+        """
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
@@ -166,6 +175,9 @@ class Binaries:
         """Run a binary as ``owner``, and return its exit code, stdout and stderr.
 
         The process inherits no variables, because that user can read its environment.
+
+        :param shared: the files and directories whose descriptors the process inherits.
+        :raises SnapshotError: the binary cannot be started, or makes no progress.
         """
         with self._reporting(name, words[0]), executable_file(self.path(name), self.owner) as binary:
             done = run(
@@ -211,7 +223,8 @@ def require_trusted_binary(path: str) -> None:
 def instance_binaries(config_dir: str) -> Binaries:
     """Return the etcd binaries of an instance, with the connection from its ``etcdctl.env``.
 
-    For a container instance, the binaries are first copied from its image.
+    The user and password come from this process's environment, and the data directory from ``etcd.env``. For a
+    container instance, the binaries are first copied from its image.
 
     :raises SnapshotError: no instance is installed in ``config_dir``.
     """
@@ -244,7 +257,9 @@ def _login() -> dict[str, str]:
 def copy_image_binaries(image: str, config_dir: str) -> str:
     """Return the directory below ``config_dir`` with the etcd binaries of an image, copying them on first use.
 
-    Copies from other images that were not used for a day are removed.
+    The binaries are copied from a temporary Podman or Docker container. In the sandbox of the backup units, a transient
+    systemd unit does that. When an existing copy is used, copies from other images that were not used for a day are
+    removed.
 
     :raises SnapshotError: no container engine has the image, or the image lacks etcd or etcdctl.
     """
@@ -298,7 +313,10 @@ def _copy_outside_sandbox(directory: str, config_dir: str) -> str:
 
 
 def _publish(temporary: str, directory: str) -> None:
-    """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory."""
+    """Move copied binaries to their directory, so that a power cut leaves either all of them or no directory.
+
+    An existing directory with an empty binary is removed first.
+    """
     for entry in os.scandir(temporary):
         if entry.is_file(follow_symlinks=False):
             sync(entry.path)

@@ -27,7 +27,7 @@ def is_safe(path: str) -> bool:
     """Return whether only root can change the directory that ``path`` leads to.
 
     A network share may store root's files under another owner (``root_squash``, ``uid=``). That owner counts as root
-    there.
+    there, and is determined by creating a temporary file.
     """
     untrusted = find_untrusted(path)
     if untrusted is None:
@@ -73,6 +73,9 @@ def verify_directory(path: str, service_user: str = "") -> bool:
 def make_directory(path: str, service_user: str = "") -> None:
     """Create a backup directory, or verify an existing directory. If ``service_user`` owns it, give it to root.
 
+    A new directory has mode 0700. When a directory is given to root, so are its WAL archives, and the previous owner's
+    lock file is removed.
+
     :raises SnapshotError: another user can change the directory, or it cannot be created.
     """
     try:
@@ -94,6 +97,9 @@ def service_user_name(owner: tuple[int, int] | None) -> str:
 @contextlib.contextmanager
 def locked(directory: str, service_user: str = "") -> t.Iterator[None]:
     """Hold the lock of a backup directory for a ``with`` block, and remove the partial files of killed processes.
+
+    The directory is first verified, and is given to root if ``service_user`` owns it. The wait for the lock lasts up to
+    ``LOCK_TIMEOUT_SECONDS``.
 
     :raises SnapshotError: the directory is missing, another user can change it, or the lock is not released in time.
     """

@@ -126,7 +126,7 @@ def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
 
 
 def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
-    """Delete a cluster's snapshots that are older than ``keep`` seconds, and return their paths.
+    """Delete a cluster's snapshots older than ``keep`` seconds with their descriptions, and return their paths.
 
     ``newest`` is a snapshot that identifies the cluster. The snapshots of other clusters stay. So do the newest
     ``least`` snapshots, the newest verified snapshot, and the verified snapshot with the highest revision.
@@ -186,7 +186,7 @@ def filter_by_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) 
 
 
 def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
-    """Move a snapshot file into ``directory``, write its description, and return the snapshot with its new path.
+    """Move a snapshot into ``directory`` with mode 0600, write its description, and return it with its new path.
 
     The description is written first, and the snapshot only counts once both files exist. The cluster ID is appended to
     the file name if the snapshot comes from a WAL replay, or if another cluster has a snapshot with the same file name.

@@ -33,7 +33,10 @@ _VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d
 
 
 def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
-    """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics."""
+    """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics.
+
+    See ``write_gauges`` for ``strict``.
+    """
     values = {
         "last_success_timestamp_seconds": snapshot.time,
         "size_bytes": snapshot.size,
@@ -73,6 +76,8 @@ def write_gauges(
 
     The exporter's user may own the directory. Files that this user puts there must not stop backups, so errors that
     they cause are only logged, unless the call is ``strict``.
+
+    The file is replaced atomically, and files of earlier releases for the same subject are removed.
     """
     directory = config["metrics"]
     if not os.path.isdir(directory):

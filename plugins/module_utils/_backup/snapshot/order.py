@@ -61,7 +61,11 @@ def is_in_future(timestamp: float, now: float) -> bool:
 
 
 def sort_newest_first(backups: t.Iterable[T], age_of: t.Callable[[T], Age]) -> list[T]:
-    """Sort backups so that the backup with the newest state comes first."""
+    """Sort backups so that the backup with the newest state comes first.
+
+    Backups with the same cluster ID are sorted by raft state. A cluster ID comes before the IDs that the cluster had
+    before a restore. Unrelated cluster IDs are sorted by time.
+    """
     by_cluster_id: dict[str, list[tuple[Age, T]]] = {}
     for backup in backups:
         age = age_of(backup)

@@ -48,6 +48,9 @@ def storing(
 ) -> t.Iterator[None]:
     """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
+    A ``SnapshotError`` is recorded as the problem and raised again. After a success, the repository's ID is saved next
+    to ``note``. The verification may create the repository and write its ID to the cluster, see ``verify``.
+
     :param note: the path of the file that records the outcome, see ``note_path``.
     :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
     :param new: accept a different repository than before, or create a missing repository.
@@ -69,8 +72,9 @@ def check_new_variables(
 ) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
-    Outside check mode, the result replaces the problem that the host recorded with the previous variables, as if a
-    backup had been attempted.
+    If a repository is configured and restic is installed, check that the repository is the cluster's own. Outside check
+    mode, also check that it is writable. The result then replaces the problem and the repository metrics that the host
+    recorded with the previous variables, as if a backup had been attempted.
     """
     note = note_path(config["directory"], config["cluster"], config["config_dir"])
     former, problem = read_store_outcome(note), ""

@@ -35,15 +35,16 @@ _WATCHED_FILES = (
 
 
 def main(path: str, taken: str = "", mark: str = "") -> str:
-    """Take and store the current period's snapshot if it is this member's turn.
+    """Take and store the current period's snapshot if it is this member's turn, and return a message for the journal.
 
-    Return a message about what was done.
+    Old snapshots are pruned. The certificate metrics are updated even if it is another member's turn.
 
     A child process uploads each snapshot to the repository, so that later snapshots do not wait for the upload. The
-    child calls this function with the snapshot's path in ``taken``.
+    child calls this function with the snapshot's path in ``taken``, and then only stores that snapshot.
 
     :param path: the path of ``backup.json``.
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
+    :raises SnapshotError: a snapshot could not be taken or stored.
     """
     with open(path, encoding="utf-8") as stream:
         config = json.load(stream)
@@ -114,7 +115,10 @@ def host_tool_command(*words: str) -> list[str]:
 
 
 def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
-    """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn."""
+    """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn.
+
+    In both cases, backup metrics with a cluster ID from before a restore are removed.
+    """
     seen = Cluster(programs)
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
     remove_metrics(config, "backup", except_of=seen.ids[0])
@@ -125,7 +129,7 @@ def take_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | N
 
 
 def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
-    """Take a snapshot, store it in the repository if there is one, and prune old snapshots. Return a message.
+    """Take a snapshot, prune old snapshots, ``store`` the new snapshot with its metrics, and return a message.
 
     :raises SnapshotError: the snapshot could not be taken or stored.
     """
@@ -137,8 +141,11 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
 def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
     """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
-    ``is_late`` means that a newer snapshot was already reported. Such a snapshot is only stored, without pruning or
-    backup metrics.
+    The repository is verified first and pruned afterwards, and both outcomes are recorded. A failure to prune is only
+    logged and reported in the metrics.
+
+    :param is_late: whether a newer snapshot was already reported. If so, pruning and the backup metrics are skipped.
+    :raises SnapshotError: the snapshot could not be stored.
     """
     cluster, keep = config["cluster"], 0 if is_late else config["keep"]
     if is_repository_configured(os.environ):
@@ -170,8 +177,11 @@ def take_and_prune(
 ) -> tuple[Snapshot, list[str]]:
     """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 
-    If the disk is full, old snapshots are removed first. Otherwise a shorter ``keep`` would never free any space.
+    If the disk is full, old snapshots are removed and the snapshot is attempted again. Otherwise a shorter ``keep``
+    would never free any space.
 
+    :param least: how many snapshots are kept whatever their age.
+    :param prove: whether to verify the snapshot against the members.
     :raises SnapshotError: the snapshot could not be taken.
     """
     removed: list[str] = []

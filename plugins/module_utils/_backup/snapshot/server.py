@@ -60,10 +60,15 @@ class _UnixConnection(http.client.HTTPConnection):
     """
 
     def __init__(self, path: str, uid: int) -> None:
+        """Prepare a connection to the socket at ``path``, with a timeout of ``STALL_TIMEOUT_SECONDS``."""
         super().__init__("localhost", timeout=STALL_TIMEOUT_SECONDS)
         self._path, self._uid = path, uid
 
     def connect(self) -> None:
+        """Connect to the Unix socket, and check which user is listening.
+
+        :raises SnapshotError: the listener is not the user ``uid``.
+        """
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.settimeout(self.timeout)
         self.sock.connect(self._path)
@@ -102,13 +107,16 @@ class TemporaryServer:
             yield from lines
 
     def answers(self) -> bool:
-        """Return whether the server answers peer requests, which it does once it has read all keys."""
+        """Return whether the server answers peer requests, which it does once it has read all keys.
+
+        :raises SnapshotError: the server has exited or stalled.
+        """
         with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
             return self._ask("/members") is not None
         return False
 
     def hash(self, revision: int = 0) -> Hash:
-        """Return the server's HashKV at a revision, by default the latest revision.
+        """Return the server's HashKV at a revision, by default the latest revision, and the CPU time that it took.
 
         :raises SnapshotError: the server has compacted that revision.
         """
@@ -162,6 +170,8 @@ def serving(
     cut off from the network. A copy of a member's data has that member's ID, so the other members would send the server
     that member's messages, and would count its answers.
 
+    The server listens only on Unix sockets, has no quota, and does not sync its writes. It is stopped after the block.
+
     :param owner: the user ID and group ID of a ``connected`` server.
     :param connected: use the member's own data, and allow connections to the other members.
     :param leaderless: elect no leader for about this many seconds, because a leader expires leases and deletes their
@@ -197,7 +207,11 @@ def serving(
             os.chown(sockets, *owner)
 
         def prepare() -> None:
-            """Isolate the child process and drop its privileges, before it executes etcd."""
+            """Isolate the child process and drop its privileges, before it executes etcd.
+
+            The child leaves the network unless it is ``connected``, becomes the first choice of the OOM killer, and
+            ends with its parent.
+            """
             if not connected:
                 leave_network()
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:

@@ -86,6 +86,8 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
     It is created in ``directory``, or in /var/tmp if ``directory`` is on a share on which root cannot change the owner
     of files.
 
+    Before /var/tmp is used, the directories that killed processes have left there are removed.
+
     :raises SnapshotError: /var/tmp is needed, and has less than ``needed_bytes`` free.
     """
     with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
@@ -104,6 +106,9 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
 def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Give a directory to ``owner`` for a ``with`` block. If the block fails, the caller must remove the directory.
 
+    The change is recursive, and a successful block returns the directory to the current user. The yielded path leads
+    through a descriptor that a child process inherits. Without ``owner``, no owner is changed.
+
     :raises SnapshotError: the owner cannot be changed, or the user has left a link or a special file there.
     """
     with open_directory(path) as directory:
@@ -118,6 +123,9 @@ def lent_directory(path: str, owner: Ids | None) -> t.Iterator[Shared]:
 @contextlib.contextmanager
 def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shared]:
     """Let ``owner`` read a file for a ``with`` block: through an ACL entry, or else as a copy in ``scratch``.
+
+    The yielded path leads through a descriptor that a child process inherits. Without ``owner``, it is the file's
+    absolute path.
 
     :raises SnapshotError: there is no space for the copy.
     :raises OSError: the path does not lead to a regular file that is safe to open.
@@ -143,6 +151,9 @@ def readable_file(path: str, owner: Ids | None, scratch: str) -> t.Iterator[Shar
 @contextlib.contextmanager
 def executable_file(path: str, owner: Ids | None) -> t.Iterator[Shared]:
     """Let ``owner`` run a binary for a ``with`` block. A binary that not all users may run is copied.
+
+    The yielded path leads through a descriptor that a child process inherits. Without ``owner``, it is the binary's
+    absolute path.
 
     :raises OSError: the binary cannot be read.
     """

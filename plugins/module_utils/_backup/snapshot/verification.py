@@ -49,6 +49,7 @@ class Cluster:
     """
 
     def __init__(self, programs: Binaries) -> None:
+        """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note."""
         self._programs = programs
         answers = programs.ask("endpoint", "status")
         if not answers:
@@ -101,7 +102,12 @@ class Cluster:
         }
 
     def hashes(self, revision: int) -> dict[str, Hash]:
-        """Return the HashKV at a revision of every member that answers in time, by endpoint."""
+        """Return the HashKV at a revision of every member that answers in time, by endpoint.
+
+        If the request to the whole cluster fails, the healthy voters are asked one at a time.
+
+        :raises SnapshotError: one of these separate requests failed too.
+        """
         try:
             answers = self._programs.ask("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
         except SnapshotError:
@@ -121,8 +127,12 @@ class Cluster:
 def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
-    The snapshot only appears in the directory after the verification. If ``prove`` is false, or there is no space for a
-    test restore, only its checksum is verified.
+    The directory is created if needed, and is locked meanwhile. The snapshot only appears there after the verification.
+    A large database is verified against a second snapshot from another member. If ``prove`` is false, or there is no
+    space for a test restore, only the checksum is verified.
+
+    If a compaction makes the hashes incomparable, the snapshot is taken up to ``MAX_ATTEMPTS`` times, unless that is
+    slow. A snapshot that could not be compared is still kept, and its ``problem`` says why.
 
     :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
         cluster's.
@@ -146,7 +156,14 @@ def take(programs: Binaries, directory: str, cluster: str, *, prove: bool = True
 
 
 def _take(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
-    """Save one snapshot into a temporary directory, and describe it. With ``prove``, compare it with the members."""
+    """Save one snapshot into the temporary ``directory``, and return its description.
+
+    With ``prove``, restore the snapshot as a test, and compare its hash with the members or, for a large database, with
+    a second snapshot from another member. Otherwise verify only the checksum, and leave the revision and the hash at 0.
+    ``problem`` says why a snapshot is not verified.
+
+    :raises SnapshotError: the snapshot cannot be saved, is damaged, or differs from the cluster's content.
+    """
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{plain_name(cluster)}-{stamp}-{plain_name(seen.member)}.db")
@@ -180,10 +197,11 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
     """Verify a large snapshot against a second snapshot from another member.
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
-    hash is computed, because the cluster may soon compact the history that both snapshots share. If no second snapshot
-    can be taken, the members are asked directly, provided that hashing is fast.
+    hash is computed, because the cluster may soon compact the history that both snapshots share. If there is no other
+    healthy voter or no space, the members are asked directly, provided that hashing is fast. If the second snapshot
+    cannot be saved or hashed, the first snapshot stays unverified.
 
-    :raises SnapshotError: the snapshots have different data.
+    :raises SnapshotError: the snapshots have different data, or the first snapshot is damaged.
     """
     other, second = seen.another(), f"{path}.second"
     lacking = "" if other else "other healthy member"
@@ -234,6 +252,8 @@ def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
 
     Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members
     differ.
+
+    Only hashes with the same compacted revision are comparable. If there are none, the result is ``DISCARDED``.
 
     :raises SnapshotError: at least half of the compared members have different data.
     """

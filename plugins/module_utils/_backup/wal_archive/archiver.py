@@ -152,7 +152,11 @@ class Archive:
         self._chain = next(path for path in paths if not os.path.exists(path))
 
     def _continue(self, chain: Chain) -> bool:
-        """Resume ``chain`` where a previous process stopped. Return false if the WAL cannot continue the chain."""
+        """Resume ``chain`` where a previous process stopped, by adopting its directory, WAL position and piece number.
+
+        Return false, and change nothing, if the chain's last piece is damaged, the chain has another cluster ID or
+        cannot be replayed, or the WAL no longer has that position.
+        """
         newest = chain.pieces[-1]
         try:
             position = Position(*read_content(newest.path).position)
@@ -195,7 +199,12 @@ class Archive:
             self._read()
 
     def _read(self) -> None:
-        """Do the work of ``read``. The caller must hold the lock."""
+        """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock.
+
+        At the end of the WAL, ``until`` advances, and timestamps are exact from then on.
+
+        :raises Gap: the WAL does not continue, or the member's data was replaced.
+        """
         while self.size < _PIECE_BYTES:
             now = self._clock()
             growth = read_new_records(self._log, self._position, self._last, self._raft)
@@ -209,7 +218,7 @@ class Archive:
             self._add(growth)
 
     def _add(self, growth: NewRecords) -> None:
-        """Append newly read records to the buffer, and record the time of their entries."""
+        """Append newly read records to the buffer, advance the position, and record the time of their entries."""
         self._records.append(growth.records)
         self.size += len(growth.records)
         self._position = growth.position
@@ -224,7 +233,8 @@ class Archive:
     def write(self) -> None:
         """Write the buffered records, and a new raft snapshot if there is one, as the next piece of the chain.
 
-        An empty piece that follows another empty piece reuses its number, and so replaces it.
+        The piece also records the database's applied index and revision, and the buffer is emptied. An empty piece that
+        follows another empty piece reuses its number, and so replaces it.
 
         :raises OSError: the piece could not be written. This object cannot be used afterwards.
         """
@@ -294,10 +304,11 @@ def read_applied(path: str) -> tuple[int, int]:
 def archive(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set.
 
-    In each period, write a piece and the metrics, and start the subcommand ``keep`` in the background if it has work to
-    do.
+    First create the directories, and remove this member's partial files. In each period, write a piece and the metrics,
+    and start the subcommand ``keep`` in the background if it has work to do. A piece is also written when the buffer is
+    full, before stopping, and before a gap is reported.
 
-    :raises Gap: the WAL does not continue, so a new chain has to begin.
+    :raises Gap: the WAL does not continue or pieces are missing, so a new chain has to begin.
     :raises SnapshotError: there is no WAL yet, or not enough disk space.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
@@ -311,7 +322,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
 
     def write() -> list[Chain]:
-        """Write a piece and the metrics, and return the member's chains."""
+        """Check the free space, write a piece and the metrics, and return the member's chains."""
         _verify_space(backups)
         current.write()
         return report(config, current)
@@ -376,9 +387,8 @@ def rotate_turn(turn: int, voters: int) -> int:
 def next_period(now: float, every: float, offset: float) -> float:
     """Return the start time of the next period of ``every`` seconds.
 
-    Periods are aligned to the epoch plus ``offset``.
-
-    The periods are the same on every host, so that one host in each period can store its WAL archive.
+    Periods are aligned to the epoch plus ``offset``. They are the same on every host, so that one host in each period
+    can store its WAL archive.
     """
     return (now - offset) // every * every + every + offset
 
@@ -403,8 +413,8 @@ def _remove_partial_files(directory: str, member_id: str) -> None:
 def report(config: Config, current: Archive) -> list[Chain]:
     """Write the metrics of the WAL archive, and return the member's chains with the current chain last.
 
-    The metrics say until when the WAL is archived, since when any point in time can be restored, and when the last gap
-    ended.
+    The metrics say until when the WAL is archived, since when any point in time can be restored, when the last gap
+    ended, and how long the period is. With a restic repository, they also say when the archive was last stored.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
@@ -429,6 +439,9 @@ def maintain_archive(config: Config, member_id: str) -> str:
 
     Remove outdated pieces. If it is this member's turn, also take a base snapshot if the current chain has none, and
     store the WAL archive in the restic repository if one is configured.
+
+    Taking a base snapshot also prunes old snapshots. Storing the archive records its outcome and time, and occasionally
+    forgets replaced and expired entries of the repository.
 
     :raises SnapshotError: taking the snapshot or storing the archive failed.
     """
@@ -465,13 +478,19 @@ def maintain_archive(config: Config, member_id: str) -> str:
 
 
 def _expired_before(config: Config, now: float) -> float:
-    """Return the time before which no backups are kept. The oldest snapshot guards against a clock that is ahead."""
+    """Return the time before which no backups are kept: ``keep`` seconds ago, or the oldest snapshot's time if earlier.
+
+    The oldest snapshot guards against a clock that is ahead.
+    """
     taken = snapshots(config.values["directory"], config.values["cluster"])
     return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
 
 
 def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
-    """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal."""
+    """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal.
+
+    This includes the chains from before a rename. A replaced piece stays for ``_KEEP_REPLACED_SECONDS``.
+    """
     cluster, backups = config.values["cluster"], config.values["directory"]
     taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name
     all_chains = chains(backups, cluster)
@@ -496,6 +515,9 @@ def main(arguments: t.Sequence[str]) -> None:
     """Run the subcommand ``snapshot``, ``log`` or ``keep`` of the host tool, and exit with a message if it fails.
 
     ``arguments`` are the subcommand, the path of ``backup.json``, and the further arguments of the subcommand.
+
+    ``snapshot`` takes the scheduled snapshot, ``keep`` maintains the WAL archive once, and ``log`` archives the WAL
+    until SIGINT. Messages go to stdout.
     """
     task, path, *more = arguments
     try:
@@ -521,6 +543,9 @@ def main(arguments: t.Sequence[str]) -> None:
 
 def archive_always(config: Config, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set. After a gap or an error, print the reason and start again.
+
+    Retries back off to ``_MAX_RETRY_SECONDS``, and a reason that repeats at once is printed only once. If the disk is
+    full, outdated pieces are removed, at most once a minute.
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed
         when it started, so systemd has to start the unit again.

@@ -66,6 +66,7 @@ class OwnBackups(Restic):
         option: str = "-e etcd_restore=restic@ID",
         **limits: float,
     ) -> None:
+        """Configure restic for the cluster name ``cluster``, and store the identity that selects its backups."""
         super().__init__(cluster, environment, program, **limits)
         self._identity = identity
         self._option = option
@@ -222,6 +223,9 @@ class OwnBackups(Restic):
     def fetch(self, directory: str, before: float | None = None) -> Snapshot:
         """Restore the newest snapshot of the cluster into ``directory``, or the last snapshot ``before`` a time.
 
+        Return the snapshot with its local path. Without ``before``, the other snapshots with the same cluster ID are
+        added to ``compared``.
+
         :raises SnapshotError: there is no snapshot, it is not certain which belong to the cluster, or restic failed.
         """
         listed = self.list_snapshots(before)
@@ -255,6 +259,8 @@ class OwnBackups(Restic):
         Yield the local backup directory of each archive, the best archive first. Each archive has its own directory
         below ``directory``, because the pieces of two timelines have the same numbers. Archives of clusters with IDs
         other than ``ids`` are skipped.
+
+        The chosen archives with the cluster's last ID are added to ``compared``.
         """
         logs = [log for log in map(parse_log, self.list_logs()) if not log.ids or not set(log.ids).isdisjoint(ids)]
         chosen = logs_to_read(logs, moment, time.time())

@@ -162,7 +162,10 @@ def chains_by_name(backups: str) -> dict[str, tuple[Chain, ...]]:
 
 
 def _list_chains(directory: str) -> tuple[Chain, ...]:
-    """List the chains in the directory of a WAL archive, ordered by their end time."""
+    """List the chains in the directory of a WAL archive, ordered by their end time. A missing piece splits a chain.
+
+    Of several pieces with the same number, the latest piece counts.
+    """
     parts = []
     for name in list_directory(directory):
         match = _CHAIN.match(name)
@@ -354,7 +357,11 @@ def intact_chains(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], mo
 
 
 def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tuple[Piece, ...]:
-    """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time."""
+    """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time.
+
+    Without such a snapshot, a chain that starts at the bootstrap is replayed from its first piece, and any other chain
+    gives an empty tuple.
+    """
     before = [snapshot for snapshot in taken if snapshot.time <= moment]
     for base in sorted(before, key=lambda snapshot: snapshot.time, reverse=True):
         pieces = _needed_for_base(base, chain)

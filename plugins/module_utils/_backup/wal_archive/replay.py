@@ -159,6 +159,7 @@ def apply_wal(
 
     :param alone: set this if the WAL is a member's own. The server then runs as a single member, and elects no leader
         for some seconds. A learner never elects a leader, so the WAL must mark its entries as committed.
+    :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
     """
     database = os.path.join(data_dir, "member", "snap")

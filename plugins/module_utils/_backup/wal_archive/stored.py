@@ -106,6 +106,7 @@ def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> Clu
         ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
 
         def age_of(chain: Chain) -> Age:
+            """Return a chain's sort values: the IDs of its cluster, and the raft state and time at its end."""
             return Age(ids.get(chain.cluster_id, (chain.cluster_id,)), read_end(chain), chain.pieces[-1].until)
 
         chains = sort_newest_first(chains, age_of)[::-1]

@@ -86,9 +86,18 @@ def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
 
 
 def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) -> list[StoredLog]:
-    """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first."""
+    """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first.
+
+    These are the last entries of the timelines, the newest raft state first. With ``moment``, timelines that begin
+    later are omitted, and archives that end earlier move back. Up to two entries of earlier releases that were stored
+    after that time follow as fallbacks.
+    """
 
     def age_of(log: StoredLog) -> Age:
+        """Return the values by which an entry is ordered: its cluster IDs, and the raft state and time at its end.
+
+        An entry without ``end`` has no state, and has the time at which it was stored, or 0 if that is in the future.
+        """
         if log.end is None:
             return Age(log.ids, RaftState(), 0.0 if is_in_future(log.stored_at, now) else log.stored_at)
         return Age(log.ids, RaftState(log.end.revision, log.end.term, log.end.last), log.end.until)
@@ -115,6 +124,9 @@ def store_archive(
     """Store the WAL archive in ``directory`` in the repository.
 
     Return a message if a new timeline begins, else ``""``.
+
+    The new entry continues the timeline whose last piece this host still has. If the repository has only other
+    timelines of this member, a new timeline begins.
 
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
@@ -163,7 +175,10 @@ def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
 
 
 def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
-    """Return the time of the chain's first piece after the ``previous`` timelines ended, or 0 if there are none."""
+    """Return the time of the chain's first piece after the ``previous`` timelines ended, or 0 if there are none.
+
+    If no piece is that late, return the time of the last piece.
+    """
     if not previous:
         return 0
     ended = max((log.until for log in previous if log.until <= chain.pieces[-1].until), default=0.0)

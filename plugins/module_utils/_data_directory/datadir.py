@@ -340,20 +340,23 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
         write_atomically(os.path.join(directory, RESTORE_NOTE_FILE), text, 0o600)
 
 
-def _previous_cluster_ids(path: str, restored_at: int) -> tuple[str, ...]:
+def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] = ()) -> tuple[str, ...]:
     """Return the previous IDs of a restored cluster, read from the data that the restore moved aside.
 
     Early releases did not write these IDs into the restore note. The result is empty if ``restored_at`` is 0, or if no
-    such data can be read.
+    such data can be read. ``visited`` are the directories that belong to later restores.
     """
     since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
         directory, beginning = os.path.split(prefix)
         stamped = [name for name in list_directory_strict(directory) if re.match(rf"{re.escape(beginning)}\d", name)]
         for former in [os.path.join(directory, name) for name in stamped if name[len(beginning) :] >= since]:
+            if former in visited:
+                return ()  # the data that this restore has moved aside is gone
             with contextlib.suppress(DataError, OSError):
                 at, ids, *_rest = read_restore_note(former)
-                return (identity(os.path.join(former, "member", "wal"))[1], *(ids or _previous_cluster_ids(path, at)))
+                cluster_id = identity(os.path.join(former, "member", "wal"))[1]
+                return (cluster_id, *(ids or _previous_cluster_ids(path, at, (*visited, former))))
     return ()
 
 

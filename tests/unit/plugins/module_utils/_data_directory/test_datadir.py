@@ -435,6 +435,8 @@ def test_restored_data_knows_what_its_cluster_was_before(tmp_path: Path) -> None
         assert _datadir.observe(str(path)).former_ids == {0xA: (), 0xB: ("a",), 0xC: ("b", "a")}[cluster]
         if cluster < 0xC:
             _datadir.move_aside(str(path), now=(day + 1) * 86400.0)
+    shutil.rmtree(min(tmp_path.glob("etcd.aside-*")))
+    assert _datadir.observe(str(path)).former_ids == ("b",), "a person has deleted the oldest data"
     _datadir.mark_restored(str(path), ["f2", "f1"])
     found = _datadir.observe(str(path))
     assert found.former_ids == ("f2", "f1")

@@ -132,7 +132,9 @@ class Switchover:
             # Once the leaving members have lost their majority, finish the switchover despite any obstacle.
             voters = {member.id for member in members if not member.is_learner}
             begun = 0 < len(voters) >= 2 * len(voters.intersection(self.leaving))
-            reasons = [] if begun else switchover_obstacles(now, self.coming)
+            has_successor = not voters.isdisjoint(self.coming)
+            reasons = [] if begun and has_successor else switchover_obstacles(now, self.coming)
+            reasons += [] if self.coming else ["no member is named to take over"]
             reasons = reasons or ([] if observed.linearizable and now.leader else ["no leader can be reached"])
             if not (reasons or begun or dry or is_settled):
                 time.sleep(MIN_CONNECTED_SECONDS)

@@ -114,6 +114,14 @@ def test_another_member_leads_if_the_first_one_cannot() -> None:
     assert change(cluster) == ["remove n2", "remove n3", "n5 leads", "remove n1"]
 
 
+@pytest.mark.parametrize("coming", [(), ("b4", "b5", "b6")], ids=["none", "mistyped"])
+def test_no_voter_is_removed_without_a_successor(coming: tuple[str, ...]) -> None:
+    cluster = two_sides(is_learner=False)
+    with pytest.raises(Refused, match="Nothing was changed"):
+        change(cluster, coming=coming)
+    assert len(cluster.members) == 6
+
+
 def test_a_member_that_is_down_does_not_get_the_last_vote() -> None:
     """The run was killed before. Those that leave can still go on alone."""
     cluster = two_sides()

@@ -40,10 +40,10 @@ def _translate_feature_gates(version: Version, text: str) -> dict[str, object]:
     The gates that the version knows stay in ``feature-gates``. Any other gate becomes the boolean setting that it has
     replaced, or is dropped if the version has no such setting.
     """
-    items = [item.strip() for item in text.split(",")]
+    items = ["".join(item.split()) for item in text.split(",")]
     kept = [item for item in items if item.partition("=")[0] in gates(version)]
     switches = [item.partition("=") for item in items if item not in kept]
-    gone = {gate: value == "true" for gate, _equals, value in switches}
+    gone = {gate: value.lower() == "true" for gate, _equals, value in switches}
     named: dict[str, object] = {_GATES: ",".join(kept)} if kept else {}
     named.update({old: gone[gate] for old, gate in GATE_OF.items() if gate in gone and old in names(version)})
     return named

@@ -47,7 +47,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
         settings. With ``None``, the rules about settings that require other settings are skipped.
     """
     errors = []
-    for name in sorted(settings):
+    for name in sorted(settings, key=str):
         errors += check_setting(name, settings[name], version)
     bad = {error.subject for error in errors}
     values = merge(defaults or {}, settings)

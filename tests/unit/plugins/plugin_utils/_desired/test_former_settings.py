@@ -72,3 +72,15 @@ def test_what_the_newest_version_accepts_is_accepted_on_the_way(version: str) ->
         settings = {"feature-gates": {gate: True}}
         if not validate(settings, newest):
             assert validate(translate_settings(Version.parse(version), settings), Version.parse(version)) == (), gate
+
+
+@pytest.mark.parametrize("text", ["InitialCorruptCheck=True", " InitialCorruptCheck = true"])
+def test_a_gate_is_translated_in_every_spelling_that_is_valid(text: str) -> None:
+    assert validate({"feature-gates": text}, Version.parse("3.6.16")) == ()
+    translated = translate_settings(Version.parse("3.5.35"), {"feature-gates": text})
+    assert translated == {"experimental-initial-corrupt-check": True}
+
+
+def test_a_key_that_yaml_has_read_as_a_boolean_is_an_error() -> None:
+    settings: dict[t.Any, t.Any] = {True: 1, "snapshot-count": 1000}
+    assert len(validate(settings, Version.parse("3.6.16"))) == 1

@@ -412,7 +412,7 @@ def find_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
         with contextlib.suppress(SnapshotError):
             return instance_binaries(params["config_dir"])
     directory = params["programs"] or os.path.dirname(shutil.which("etcd") or "")
-    if not os.path.exists(os.path.join(directory, "etcd")):
+    if not directory or not os.path.exists(os.path.join(directory, "etcd")):
         remedy = "Set programs to the directory that contains the etcd binary."
         raise Refused("This host has no etcd binary with which to read the WAL archive.", remedy=remedy, needs={})
     return Binaries(directory)
@@ -424,7 +424,7 @@ def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     The option ``cluster_id`` takes precedence. Otherwise, the current and previous IDs come from the member's data
     directory.
     """
-    settings = read_variables(os.path.join(params["config_dir"] or "", "etcd.env"))
+    settings = read_variables(os.path.join(params["config_dir"], "etcd.env")) if params["config_dir"] else {}
     if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
         return known_ids([params["cluster_id"]])
     return known_ids(observe(settings["ETCD_DATA_DIR"], wal_path=settings.get("ETCD_WAL_DIR")).ids)

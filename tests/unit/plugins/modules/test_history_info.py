@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -50,3 +51,11 @@ def test_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
         lambda: history_info.find_binaries({"config_dir": None, "programs": None}),
         lambda: history_info.find_binaries({"config_dir": None, "programs": str(tmp_path)}),
     )
+
+
+def test_files_in_the_working_directory_are_not_used(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "etcd").touch()
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PATH", "/nowhere")
+    with pytest.raises(Refused, match="no etcd binary"):
+        history_info.find_binaries({"config_dir": None, "programs": None})

@@ -207,7 +207,8 @@ class Schedule:
             return False
         units = [f"{self._unit}.timer", *([self._log_unit] if logs else [])]
         states = self._run(["systemctl", "is-active", *units])[1].split()
-        return set(states) <= {"active", "activating"}  # systemd restarts the archiver if it fails
+        # An archiver that is activating has failed, and systemd restarts it.
+        return bool(states) and set(states) <= {"active", "activating"}
 
     @property
     def _has_python(self) -> bool:

@@ -121,7 +121,7 @@ class Engine:
             raise ServiceError(f"`{self.name} {verb} {words[-1]}` failed: {problem.strip() or out.strip()}.")
 
     def images(self) -> tuple[Image, ...]:
-        """Return all local images that have a name."""
+        """Return all local images that have a name, each with its names as ``NAME:TAG`` and ``NAME:TAG@DIGEST``."""
         row = "{{.ID}}\t{{.Repository}}\t{{.Tag}}\t{{.Digest}}"
         code, out, _problem = self.call("image", "ls", "--no-trunc", "--digests", f"--format={row}")
         names: dict[str, list[str]] = {}
@@ -168,7 +168,7 @@ class Engine:
         return self._inspect(name.pullable)[0]
 
     def digests(self, image: str) -> tuple[str, ...]:
-        """Return the repository digests of a local image."""
+        """Return the repository digests (``sha256:...``) of a local image, or nothing if the image is missing."""
         return self._inspect(image)[1]
 
     def _inspect(self, image: str) -> tuple[str, tuple[str, ...]]:
@@ -181,7 +181,7 @@ class Engine:
         return _full_image_id(identifier), tuple(digest.rpartition("@")[2] for digest in digests)
 
     def storage(self) -> str:
-        """Return the directory in which the engine stores its images."""
+        """Return the directory in which the engine stores its images, or an empty string if that is unknown."""
         field = {"docker": "{{.DockerRootDir}}", "podman": "{{.Store.GraphRoot}}"}[self.name]
         code, out, _problem = self.call("info", f"--format={field}")
         return out.strip() if code == 0 else ""
@@ -262,12 +262,18 @@ class ReleaseBinaries:
         return os.path.realpath(os.path.join(release, "etcd")) if image is None else f"{image}/etcd"
 
     def exist(self, release: str) -> bool:
-        """Return whether the etcd binary or the image of a release exists on this host."""
+        """Return whether the etcd binary or the image of a release exists on this host.
+
+        A release that includes an image ID counts as existing, without asking the engine.
+        """
         image = self._image(release)
         return os.path.exists(os.path.join(release, "etcd")) if image is None else bool(image)
 
     def version(self, release: str) -> str:
-        """Run the release's ``etcd --version``, and return the version, or an empty string if that fails."""
+        """Run the release's ``etcd --version``, and return the version, or an empty string if that fails.
+
+        An image runs in a temporary container. A binary that another user can change does not run as root.
+        """
         image = self._image(release)
         if image is not None:
             return self._engine.version(image)[0] if self._engine and image else ""
@@ -278,7 +284,11 @@ class ReleaseBinaries:
         return _parse_version_output(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:
-        """Return the image ID of a release, an empty string if the image is missing, or ``None`` for a directory."""
+        """Return the image ID of a release, or ``None`` if the release is a directory.
+
+        An ID that is part of ``release`` is returned unchecked. Otherwise the engine looks up the name, and the result
+        is an empty string if the image is missing.
+        """
         written = re.search(r" (sha256:\S+) ", release)
         if written is not None:
             return written.group(1)

@@ -38,7 +38,11 @@ class Dependents:
         self._path = os.path.join(root, RECORD_DIRECTORY, service)
 
     def find_running(self, own_properties: Properties) -> tuple[str, ...]:
-        """Return the dependents that are running. ``own_properties`` are the server's unit properties."""
+        """Return the sorted names of the direct and indirect dependents that are running or starting.
+
+        The fence watcher, boot targets and one-shot jobs in progress are left out, because they must not be started
+        again. ``own_properties`` are the properties of the server's unit.
+        """
         # The fence watcher is started by the server's unit.
         seen = {f"{self._service}.service", f"{self._service}-fence.service"}
         running = []
@@ -52,6 +56,8 @@ class Dependents:
 
     def record(self, own_properties: Properties) -> None:
         """Add the running dependents to the record, before the server stops.
+
+        Nothing is written if this process is not root.
 
         :raises ServiceError: the record cannot be written.
         """
@@ -78,15 +84,20 @@ class Dependents:
         self.forget()
 
     def forget(self) -> None:
-        """Remove the record, so that a unit that a person stops later stays stopped."""
+        """Remove the record and its directory, if empty, so that a unit that a person stops later stays stopped.
+
+        Errors are ignored.
+        """
         with contextlib.suppress(OSError):
             remove_file(self._path)
             os.rmdir(os.path.dirname(self._path))
 
     def _read_record(self) -> list[str]:
+        """Return the valid unit names in the record, or an empty list if there is no record."""
         return [unit for unit in read_text(self._path).split() if _UNIT_NAME.fullmatch(unit)]
 
     def _show(self, units: t.Sequence[str]) -> list[Properties]:
+        """Return the state and the dependents of each unit, as properties from one ``systemctl show`` call."""
         names = ",".join(("Id", "ActiveState", "Job", "Type", "AllowIsolate", *PROPERTIES))
         output = self._run(["systemctl", "show", "--property", names, "--", *units])[1]
         blocks = [dict(re.findall(r"(?m)^(\w+)=(.*)$", block)) for block in output.split("\n\n")]
@@ -94,6 +105,7 @@ class Dependents:
 
 
 def _list_direct_dependents(properties: Properties) -> set[str]:
+    """Return the units to which systemd propagates the stop of the unit with these properties."""
     return {unit for name in PROPERTIES for unit in properties.get(name, "").split()}
 
 

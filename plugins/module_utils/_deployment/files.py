@@ -79,6 +79,8 @@ def note_change(config_dir: str, text: str, now: float, run: str | None = None) 
     """Append a timestamped line to the instance's ``changes.log``, and drop the oldest lines beyond a fixed limit.
 
     ``run`` is the ID of the run that made the change. Write errors, such as a full disk, are ignored.
+
+    The text is reduced to one line of printable characters.
     """
     path = os.path.join(config_dir, CHANGE_LOG)
     line = f"{dt.datetime.fromtimestamp(now, dt.timezone.utc):{_TIMESTAMP_FORMAT}} {printable(' '.join(text.split()))}"
@@ -186,6 +188,7 @@ class Files:
 
     @property
     def _dialect(self) -> _environment.Dialect:
+        """The syntax of the environment files: raw values for a container, and quoted values otherwise."""
         return _environment.RAW if self.container else _environment.QUOTED
 
     def parse(self, text: str) -> dict[str, str]:
@@ -193,6 +196,7 @@ class Files:
         return self._dialect.parse(text)
 
     def path(self, name: str) -> str:
+        """Return the path of ``name`` in the configuration directory."""
         return os.path.join(self.config_dir, name)
 
     @contextlib.contextmanager
@@ -251,7 +255,11 @@ class Files:
         return DIGEST not in (self.read(ENVIRONMENT) or DIGEST)
 
     def observed(self) -> ObservedFiles:
-        """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``."""
+        """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``.
+
+        The state covers ``etcd.env``, ``bootstrap.env`` (unless another user can change that file), the selected
+        release, an unfinished update, the change log, the package guard and the launcher.
+        """
         environment, bootstrap = self.environment(), None
         if not is_untrusted_record(self.path(BOOTSTRAP)):
             bootstrap = self.read(BOOTSTRAP)
@@ -269,14 +277,21 @@ class Files:
         )
 
     def write_environment(self, environment: t.Mapping[str, str], dialect: _environment.Dialect | None = None) -> bool:
-        """Write ``etcd.env``. Pass the ``dialect`` of the previous unit if that unit is going to run again."""
+        """Write ``etcd.env`` with mode 0640, and return whether it changed.
+
+        Pass the ``dialect`` of the previous unit if that unit is going to run again.
+        """
         return self._write(ENVIRONMENT, (dialect or self._dialect).render(environment), 0o640)
 
     def write_bootstrap(self, environment: t.Mapping[str, str]) -> bool:
+        """Write ``bootstrap.env`` with mode 0600, and return whether it changed."""
         return self._write(BOOTSTRAP, self._dialect.render(environment), 0o600)
 
     def write_etcdctl(self, environment: t.Mapping[str, str]) -> bool:
-        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper from a directory on the PATH."""
+        """Write ``etcdctl.env`` and the etcdctl wrapper, and link the wrapper from a directory on the PATH.
+
+        Without a ``command``, only ``etcdctl.env`` is written. Return whether anything changed.
+        """
         changed = self._write(ETCDCTL, _etcdctl_wrapper.render_environment(environment), 0o644)
         if self.command is None:
             return changed
@@ -284,7 +299,10 @@ class Files:
         return self._link_command(self.command.link) or changed
 
     def _link_command(self, link: str) -> bool:
-        """Create ``link`` to the etcdctl wrapper, unless that path exists or is in the selected release's directory."""
+        """Create ``link`` to the etcdctl wrapper, unless that path exists or is in the selected release's directory.
+
+        Return whether the link was created, or would be created with ``dry``.
+        """
         with reporting_os_errors(link, "written", DataError):
             directory = os.path.dirname(link)
             if os.path.lexists(link) or os.path.realpath(self.path(RELEASE)) == os.path.realpath(directory):
@@ -295,7 +313,10 @@ class Files:
         return True
 
     def write_guard(self) -> bool:
-        """Write the files that protect the server from the scripts of distribution packages, if they are outdated."""
+        """Write the files that protect the server from the scripts of distribution packages, if they are outdated.
+
+        Return whether the files were written, or would be written with ``dry``.
+        """
         if self.guard is None or not self._lacks_guard(self.guard):
             return False
         for path, (text, mode) in self.guard.files.items():
@@ -310,7 +331,10 @@ class Files:
         return guard.missing() or any(map(_is_untrusted, guard.files))
 
     def write_away(self) -> bool:
-        """Write the launcher that drains the server before a reboot, if it is missing or outdated."""
+        """Install the host tool and the launcher that drains the server, if either is missing or outdated.
+
+        Return whether they were written, or would be written with ``dry``.
+        """
         if self.away is None or not self.away.missing():
             return False
         with reporting_os_errors(self.away.path, "written", DataError):
@@ -320,6 +344,9 @@ class Files:
 
     def link_release(self, target: str) -> bool:
         """Select the release to run: point the release link to a directory, or write an image to ``container.env``.
+
+        The other of the two files is removed. A file that another user can change is written again. Return whether
+        anything changed, or would change with ``dry``.
 
         :raises ServiceError: the engine does not have the image.
         """
@@ -337,6 +364,7 @@ class Files:
         return True
 
     def _has_trusted_release(self) -> bool:
+        """Return false if this process is root and another user can change the release link or ``container.env``."""
         return not any(_is_untrusted(self.path(name)) for name in (RELEASE, CONTAINER))
 
     def _trusted_environment(self) -> str | None:
@@ -353,7 +381,7 @@ class Files:
         return dialect.render({name: value for name, value in dialect.parse(text).items() if name.startswith(kept)})
 
     def drop_bootstrap(self) -> bool:
-        """Remove ``bootstrap.env``, which a member no longer needs once it is part of a cluster."""
+        """Remove ``bootstrap.env``, which a member of a cluster no longer needs. Return whether it existed."""
         return self._remove([self.path(BOOTSTRAP)])
 
     def save_previous(
@@ -369,8 +397,13 @@ class Files:
 
         If an unfinished update has left that directory behind, it is kept unchanged.
 
+        The directory appears atomically. If another user could change the files, the release is not saved, and only
+        etcd's settings are saved from the environment.
+
         :param keeper: the supervisor of an unmanaged server.
         :param settings: the settings of an unmanaged server, whose connection settings are saved in no other file.
+        :param version: the etcd version before the update.
+        :param unmanaged: mark the update as an adoption.
         """
         previous = self.path(PREVIOUS)
         with reporting_os_errors(previous, "written", DataError):
@@ -464,7 +497,7 @@ class Files:
         return previous
 
     def drop_previous(self) -> bool:
-        """Remove ``previous/``, and return whether it existed."""
+        """Remove ``previous/``, also under its legacy name, and return whether it existed."""
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         with reporting_os_errors(previous, "removed", DataError):
             if self.dry:
@@ -482,7 +515,8 @@ class Files:
     def finish_update(self) -> bool:
         """Remove ``previous/`` after a successful update, and return whether it existed.
 
-        After an adoption, the directory is renamed to ``adopted/`` instead.
+        After an adoption, the directory replaces ``adopted/`` instead. That does not apply if the collection itself had
+        written the saved unit, because the server then only looked unmanaged after losing its files.
         """
         previous = self.previous()
         was_lost = previous is not None and self.are_read_by(previous.unit)
@@ -495,7 +529,10 @@ class Files:
         return self.drop_previous()
 
     def clear(self, *, keep_certificates: bool = False) -> bool:
-        """Remove all files of the instance, and return whether any existed.
+        """Remove the collection's files for the instance, and return whether any existed.
+
+        The data and the unit stay, and so do the certificates and keys with ``keep_certificates``. If another tool has
+        written ``etcd.env``, only ``bootstrap.env``, the collection's subdirectories and its certificates are removed.
 
         ``etcd.env`` is removed last, so that the next run still recognizes the instance after an interruption.
         """
@@ -542,7 +579,10 @@ class Files:
         return bool(doomed)
 
     def is_managed(self) -> bool:
-        """Return whether the collection manages the server. This is false before and during an adoption."""
+        """Return whether the collection manages the server. This is false before and during an adoption.
+
+        A managed server has an ``etcd.env`` that no other tool has written. An unreadable file counts as managed.
+        """
         previous = _current_or_legacy_path(self.config_dir, PREVIOUS)
         if not os.path.exists(self.path(ENVIRONMENT)) or os.path.exists(_current_or_legacy_path(previous, UNMANAGED)):
             return False
@@ -552,7 +592,7 @@ class Files:
             return True
 
     def are_read_by(self, unit: str | None) -> bool:
-        """Return whether a unit refers to this instance's files, which means that the collection has written it.
+        """Return whether a unit names this instance's ``bootstrap.env``, and so was written by the collection.
 
         The files themselves may have been lost.
         """
@@ -607,7 +647,11 @@ class Files:
         return bool(present)
 
     def _write(self, name: str, text: str, mode: int) -> bool:
-        """Write a file unless it already has this content and mode and is trusted. Return whether it was written."""
+        """Write a file atomically, unless it already has this content and mode and is trusted.
+
+        The configuration directory is created if necessary. Return whether the file was written, or would be written
+        with ``dry``.
+        """
         path = self.path(name)
         with reporting_os_errors(path, "written", DataError):
             if _has_content(path, text) and stat.S_IMODE(os.stat(path).st_mode) == mode and not _is_untrusted(path):
@@ -619,7 +663,10 @@ class Files:
 
 
 def is_untrusted_record(path: str) -> bool:
-    """Return whether root must ignore a file or directory, because another user could change it or its entries."""
+    """Return whether root must ignore a file or directory, because another user could change it or its entries.
+
+    Only the direct entries of a directory are checked. The result is false if this process is not root.
+    """
     return _is_untrusted(path) or any(_is_untrusted(os.path.join(path, name)) for name in list_directory(path))
 
 
@@ -664,6 +711,7 @@ def _has_content(path: str, text: str) -> bool:
 
 
 def _read_supervisor(path: str) -> Supervisor | None:
+    """Decode the supervisor that is saved in a JSON file. Return ``None`` if the file is missing or empty."""
     text = _read(path)
     return decode(Supervisor, json.loads(text)) if text else None
 

@@ -97,6 +97,11 @@ class PackageGuard:
     """
 
     def __init__(self, service: str, config_dir: str, *, has_names: bool = True, root: str = "/") -> None:
+        """Determine the guard files that this machine needs, without writing them.
+
+        With ``has_names``, these are the dpkg hook or the ``systemctl`` wrapper for RPM (not on SUSE), each with the
+        file that activates it. The needrestart exclusion is added whenever needrestart is installed.
+        """
         self._root = root
         self._has_names = has_names
         self._release = os.path.join(config_dir, "release")
@@ -126,6 +131,9 @@ class PackageGuard:
 
         A Debian package that was removed but not purged still has its scripts. With RPM, the guard cannot protect a
         server that runs the package's own binary.
+
+        The result is empty if an up-to-date guard protects the server, or if the instance uses none of the package's
+        names.
         """
         if not self._has_names:
             return ""
@@ -143,6 +151,7 @@ class PackageGuard:
         return next((name for path, name in places.items() if self._has(path)), "")
 
     def _has(self, path: str) -> bool:
+        """Return whether a path exists, given relative to the root directory."""
         return os.path.exists(os.path.join(self._root, path))
 
 

@@ -42,6 +42,10 @@ class ProcfileService(Service):
     def __init__(
         self, directory: str, entry: str, run: RunCommand, runner: str = "honcho", *, root: str = "/proc"
     ) -> None:
+        """Derive the paths of the Procfile, the log file and the PID file.
+
+        :raises InvalidInput: ``entry`` has characters other than letters, digits, ``-`` and ``_``.
+        """
         if not re.match(r"[A-Za-z0-9_-]+\Z", entry):
             raise InvalidInput(
                 f"{entry!r} is not a valid name for a Procfile entry.", remedy="Use only letters, digits, - and _."
@@ -125,12 +129,21 @@ class ProcfileService(Service):
             ) from error
 
     def enable(self) -> bool:
+        """Do nothing and return false, because a Procfile entry does not start at boot."""
         return False
 
     def disable(self) -> bool:
+        """Do nothing and return false, because a Procfile entry does not start at boot."""
         return False
 
     def start(self) -> None:
+        """Start a detached runner for the entry, unless the runner or etcd is already running.
+
+        Wait for the runner's PID file, but not for etcd. The runner appends to the entry's log file, and inherits no
+        ``ETCD_*`` or ``QUORUM_*`` variables.
+
+        :raises ServiceError: the entry is missing, the runner is not installed, or the runner does not start.
+        """
         if self.unit() is None:
             raise ServiceError(f"{self.path} has no entry {self.name}.", remedy="Write the entry first.")
         runner = shutil.which(self._runner)
@@ -160,18 +173,19 @@ class ProcfileService(Service):
             self._wait_for_pid_file()
 
     def restart(self) -> None:
+        """Stop the entry's processes, wait until they have exited, and start a new runner."""
         self.stop()
         self.start()
 
     def stop(self) -> None:
-        """Send SIGTERM to etcd, which makes its runner exit too.
+        """Stop etcd and its runner, wait until both have exited, and remove the PID file.
 
-        Send SIGKILL to both if they are still running after 10 s.
+        etcd receives SIGTERM, which makes its runner exit too. Processes that are still running after 10 s receive
+        SIGKILL. The runner receives SIGTERM only if it has no etcd, because it may forward the signal, and a second
+        SIGTERM makes etcd exit without a clean shutdown.
 
-        The runner receives no SIGTERM, because it may forward the signal, and a second SIGTERM makes etcd exit without
-        a clean shutdown.
-
-        :raises ServiceError: a single runner runs the whole Procfile, and would stop all other members.
+        :raises ServiceError: a single runner runs the whole Procfile and would stop all other members, or a process
+            belongs to another user or survives SIGKILL.
         """
         for _attempt in range(3):  # a runner that was just starting may have gone on to start etcd
             runner, server = self._find()
@@ -192,6 +206,9 @@ class ProcfileService(Service):
         """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
 
         The time of a line is etcd's timestamp in it. A line without a timestamp belongs to the previous line.
+
+        Only the last 256 KiB are read. Blank lines and the runner's line prefix are removed. The result is empty if the
+        file is unreadable.
         """
         try:
             if os.stat(self.log_path).st_mtime < since:
@@ -224,7 +241,11 @@ class ProcfileService(Service):
         return runner, self._orphan()
 
     def _orphan(self) -> int:
-        """Return the PID of this entry's etcd if it is not a descendant of the recorded runner, or 0."""
+        """Search all processes for this entry's etcd, and return its PID, or 0.
+
+        The process must run in the Procfile's directory. It must have the entry's name in ``PROCFILE_ENTRY`` or,
+        without that variable, have the last word of the entry as its command.
+        """
         program = (self.unit() or "").split()[-1:]
         for pid in _process.all_pids(root=self._root):
             if not _process.is_etcd(pid, root=self._root) or not self._is_in_directory(pid) or not self._is_alive(pid):
@@ -296,6 +317,7 @@ class ProcfileService(Service):
         return ["env", *unset, f"{self._MARK}={self.name}", "PYTHONUNBUFFERED=1"]
 
     def _wait_for_pid_file(self) -> None:
+        """Wait up to 10 s for the PID file to appear, and raise ``ServiceError`` if it does not."""
         if not poll_until(lambda: os.path.exists(self.pid_path), bool, _GRACE_SECONDS, 0.005):
             raise ServiceError(
                 f"`{self._runner} start {self.name}` did not start in {self._directory}.",
@@ -318,7 +340,10 @@ class ProcfileService(Service):
             )
 
     def _signal(self, pids: t.Sequence[int], family: t.Mapping[int, int], number: signal.Signals) -> None:
-        """Send a signal to each of the ``pids`` that is still the process recorded in ``family``."""
+        """Send a signal to each of the ``pids`` that is still the process recorded in ``family``.
+
+        :raises ServiceError: a process belongs to another user.
+        """
         for pid in pids:
             if pid not in family or not self._is_same_process(pid, family[pid]):
                 continue
@@ -352,7 +377,12 @@ class ProcfileService(Service):
 
     @contextlib.contextmanager
     def _locked(self, what: str) -> t.Iterator[None]:
-        """Hold the lock file ``run/WHAT.lock`` against other runs on this machine during a ``with`` block."""
+        """Hold the lock file ``run/WHAT.lock`` against other runs on this machine during a ``with`` block.
+
+        The directory ``run`` is created if necessary.
+
+        :raises ServiceError: taking the lock, or the block itself, fails with an ``OSError``.
+        """
         directory = os.path.dirname(self.pid_path)
         try:
             os.makedirs(directory, exist_ok=True)

@@ -30,10 +30,14 @@ def run(
 ) -> _stateless.Outcome:
     """Run the proxy with this unit, enable it at boot, and wait until it accepts connections at ``listen``.
 
+    The proxy is restarted only if it is down, or if its unit, its binary or the files that it loads have changed. If it
+    does not start, the previous unit is restored. Return the actions, which check mode only reports.
+
     :raises InvalidInput: the unit is not valid, a file that it loads cannot be read, the proxy would connect to itself,
         or it would advertise an unreachable address.
     :raises ServerFailed: the proxy does not start.
     :raises ServiceError: systemd fails.
+    :raises Refused: the service belongs to another tool.
     """
     _check_addresses(unit, listen)
     return _stateless.run(world, unit, _credential_digests(world, unit), listen, timeout=timeout)

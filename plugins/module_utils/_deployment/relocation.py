@@ -137,6 +137,9 @@ def find_manual_move(present: DataDirectories, desired: DataDirectories, *, runn
 
     If the server is ``running``, the files are only certain to be current if the server has them open. Otherwise it may
     still be writing to the originals, which were deleted after they were copied.
+
+    The result has a ``doubt`` if the server does not use the files that were found, if another process uses them, or if
+    a file system at the previous location is not mounted or cannot be checked.
     """
     try:
         data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data
@@ -157,6 +160,7 @@ def find_manual_move(present: DataDirectories, desired: DataDirectories, *, runn
 
 
 def _has_database(data: str) -> bool:
+    """Return whether a data directory contains the file ``member/snap/db``."""
     return os.path.isfile(os.path.join(data, _SNAP_DIRECTORY, "db"))
 
 
@@ -178,6 +182,9 @@ def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -
 
     Each move states whether it needs a copy, how many bytes are copied, and any problem that prevents it. ``previous``
     is the instance's ``previous/`` directory, which lists the moves that an interrupted run has begun.
+
+    A directory that stays in place has no move. The possible problems are a target inside its source, a missing mount,
+    existing files at the target, and too little free space.
     """
     found: list[DataMove] = []
     needed: dict[str, int] = {}
@@ -202,7 +209,11 @@ def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -
 
 
 def _obstacle(source: str, target: str) -> str:
-    """Return why ``target`` is unusable (it is inside ``source``, or a mount is missing), or an empty string."""
+    """Return why ``target`` is unusable, or an empty string.
+
+    The target is unusable if it is inside ``source``, if its file system is not mounted, or if the configuration of the
+    mounts cannot be read.
+    """
     missing = missing_mounts([target])
     unmounted = [point for point in missing or () if is_below(target, point)]
     if is_below(os.path.realpath(target), os.path.realpath(source)):
@@ -216,6 +227,8 @@ def _describe_blocking_files(target: str, before: DataDirectories, after: DataDi
     """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
 
     A new data directory must contain nothing else, because all of its content is given to etcd's user.
+
+    The description names the first such file, or gives advice if the files are a copy of the same member's data.
     """
     names = [os.path.join(target, name) for name in _entry_names(target)]
     if target != after.log:
@@ -229,6 +242,9 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
     """Return advice for the user if both locations contain data of the same member.
 
     Return an empty string if the data belongs to another member, or cannot be read.
+
+    The advice is to remove the copy in ``after`` or, if that copy has a newer WAL, to move the data in ``before``
+    aside.
     """
     place, present = (after.log, before.log) if before.data == after.data else (after.data, before.data)
     with contextlib.suppress(DataError, OSError, IndexError):
@@ -290,6 +306,9 @@ def mirror_data(
     The moves are recorded in the directory ``previous`` first. ``keep`` is a keep-alive callback, which is called for
     each block during a copy.
 
+    An interrupted move to different directories is cleaned up first. The new directories are created for ``owner``,
+    with the attributes of the originals. The restore note and the fencing record are copied too.
+
     :raises DataError: the target contains other data or has too little space, or a file cannot be linked or copied.
     """
     found = plan_moves(before, after, previous)
@@ -348,14 +367,22 @@ def database_lock(data_dir: str) -> t.Iterator[None]:
 
 
 def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Make ``target`` contain exactly the files of ``source``, each as a hard link or a verified copy."""
+    """Make ``target`` contain exactly the files of ``source``, each as a hard link or a verified copy.
+
+    Other files in ``target`` are removed, and files that already match are kept. ``keep`` is called for each copied
+    block.
+    """
     with pinned_directory(source) as pinned_source, pinned_directory(target) as pinned_target:
         _mirror_pinned(pinned_source, pinned_target, keep)
     sync(os.path.dirname(target))
 
 
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
-    """Do the work of ``_mirror`` on directory paths that no other user can redirect."""
+    """Make ``target`` contain exactly the files of ``source``, given paths that no other user can redirect.
+
+    Other files in ``target`` are removed, and files that already match are kept. Each remaining file is hard-linked or,
+    if that fails, copied and verified. ``keep`` is called for each copied block.
+    """
     wanted, present = _regular_files(source), _regular_files(target)
     for name in _entry_names(target):
         if name not in wanted:
@@ -381,6 +408,8 @@ def _is_same(first: os.stat_result, second: os.stat_result) -> bool:
 
 def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Copy a file with its owner and attributes, and verify the copy by reading it back from the disk.
+
+    ``target`` must not exist. ``keep`` is a keep-alive callback, which is called for each block.
 
     :raises DataError: the copy differs from the original.
     """
@@ -414,6 +443,10 @@ def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[
     that was copied to another file system is moved aside instead. The record of the moves is removed last.
 
     Return a description of each directory that was moved aside or left in place.
+
+    A directory is left in place if another user has replaced part of its path with a link.
+
+    :raises DataError: a directory cannot be cleaned up.
     """
     done = []
     begun = _recorded_moves(previous)
@@ -445,7 +478,10 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 
 
 def _remove(directory: str) -> None:
-    """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
+    """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty.
+
+    For ``member/snap``, the restore note and the fencing record in the data directory are removed too.
+    """
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
         for name in _entry_names(pinned):
             remove_file(os.path.join(pinned, name))

@@ -44,6 +44,8 @@ def summary(lines: t.Sequence[str]) -> str:
 
     In order of preference, this is the last known root cause, the last error, the last warning that has an ``error``
     field, or the last line.
+
+    For a JSON line, the message is ``MSG: ERROR``. A final period is removed.
     """
     causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
     severe = [line for line in lines if _is_severe(line)]
@@ -64,10 +66,12 @@ def fatal_error(lines: t.Sequence[str]) -> str:
 
 
 def _level(line: str) -> str:
+    """Return the lowercase ``level`` field of a JSON log line, or an empty string."""
     return str(_parse_line(line).get("level", "")).lower()
 
 
 def _is_severe(line: str) -> bool:
+    """Return whether a line has the level ``error`` or higher, or is a fatal message of Go or a container engine."""
     return _level(line) in _SEVERE_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
 
 

@@ -111,6 +111,10 @@ def run(
     If the service does not start, the previous unit is restored and restarted. If the service was not running before,
     it is stopped instead.
 
+    The service is restarted only if it is down, if its unit, its binary or ``read`` has changed, or if an earlier
+    restart was interrupted. A start that is still queued in systemd is not rolled back. Return the actions, which check
+    mode only reports.
+
     :param read: the content of the files that the service reads at startup, or a digest of that content.
     :param restore: a function that restores those files. It is called before the previous unit is restored.
     :raises InvalidInput: the unit is not valid.
@@ -171,7 +175,9 @@ def _raise_if_queued(service: Service) -> None:
 
 
 def remove(world: ServiceContext) -> Outcome:
-    """Stop the service and remove its unit.
+    """Stop and disable the service, and remove its unit and the backup of that unit.
+
+    Return the action ``remove``, or no action if the service does not exist. Check mode changes nothing.
 
     :raises Refused: the service belongs to another tool.
     :raises ServiceError: systemd fails.
@@ -249,9 +255,9 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
 
 
 def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
-    """Restore and restart the ``previous`` unit, or stop the service if ``previous`` is ``None``.
+    """Restore and restart the ``previous`` unit and wait for it, or stop the service if ``previous`` is ``None``.
 
-    Return a sentence about the result for the error message.
+    Return a sentence for the error message, which also says if the restored service does not accept connections.
     """
     if previous is None:
         world.service.stop()

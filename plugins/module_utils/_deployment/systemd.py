@@ -55,6 +55,7 @@ class SystemdService(Service):
     )
 
     def __init__(self, name: str, run: RunCommand, *, root: str = "/") -> None:
+        """Derive the unit's paths, detect whether systemd is running, and set up the record of its dependents."""
         self.name = name
         self._root = root
         self.path = os.path.join(root, "etc/systemd/system", f"{name}.service")
@@ -66,9 +67,12 @@ class SystemdService(Service):
         self.dependents = Dependents(name, run, root=root)
 
     def observed(self) -> ObservedService:
-        """Return the state of the unit. This takes a single systemctl call, unless a start is queued.
+        """Return the state of the unit, including overriding drop-ins, a drain marker and a queued start.
 
-        If systemd is not running, only ``exists`` and ``defined`` are known.
+        ``main_pid`` is the PID of etcd, even if etcd runs in a container or below a shell. If systemd is not running,
+        only ``exists`` and ``defined`` are known.
+
+        :raises ServiceError: ``systemctl show`` fails.
         """
         if not self._manager_runs:
             return ObservedService(
@@ -99,7 +103,10 @@ class SystemdService(Service):
         )
 
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
-        """Return the units that a queued start waits for, or ``None`` if no start is queued."""
+        """Return the units that a queued start waits for, or ``None`` if no start is queued.
+
+        The tuple is empty while the unit runs its own ``ExecCondition`` or ``ExecStartPre`` commands.
+        """
         if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
             return None
         if shown.get("SubState") in ("condition", "start-pre"):
@@ -145,7 +152,11 @@ class SystemdService(Service):
         return _containers.engine_in_command(self.unit(), self._run) or _containers.engine_in_command(runs, self._run)
 
     def _server(self, engine: _containers.Engine, main_pid: int) -> int:
-        """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running."""
+        """Return the PID of etcd for a unit that uses a container engine, or 0 if etcd is not running.
+
+        The container's image is remembered for ``observe``. Without a running container, ``main_pid`` is returned if
+        that process is etcd.
+        """
         container = engine.container(self.name)
         if container is not None and container.pid:
             self._images[container.pid] = container.image
@@ -154,7 +165,11 @@ class SystemdService(Service):
         return main_pid if main_pid and _process.is_etcd(main_pid) else 0
 
     def environment(self) -> dict[str, str]:
-        """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged."""
+        """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged.
+
+        The settings come from ``Environment``, the environment files, and etcd's flags in ``ExecStart``, or from the
+        configuration file that any of these names. The flags are ignored if the unit runs a container.
+        """
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)
         for file in shown.get("EnvironmentFiles", "").splitlines():
@@ -170,6 +185,7 @@ class SystemdService(Service):
         return _process.effective_settings(variables, () if is_contained else command[start + 1 :], "/")
 
     def unit(self) -> str | None:
+        """Return the content of the unit in ``/etc/systemd/system``, or ``None`` if it is missing or unreadable."""
         return read_text(self.path) if os.access(self.path, os.R_OK) else None
 
     def effective_unit(self) -> tuple[str, str]:
@@ -195,18 +211,34 @@ class SystemdService(Service):
         return True
 
     def enable(self) -> bool:
+        """Enable the unit at boot, and return whether anything changed. Raise ``ServiceError`` on failure."""
         return self._set_enabled(True)
 
     def disable(self) -> bool:
+        """Disable the unit at boot, and return whether anything changed. Raise ``ServiceError`` on failure."""
         return self._set_enabled(False)
 
     def start(self) -> None:
+        """Reset the unit's failure counter, and queue the start of the unit and its recorded dependents.
+
+        :raises ServiceError: systemd is not running, or rejects the job.
+        """
         self._begin("start")
 
     def restart(self) -> None:
+        """Reset the unit's failure counter, and queue its restart. Record its dependents and queue their start.
+
+        :raises ServiceError: systemd is not running, or rejects the job.
+        """
         self._begin("restart")
 
     def stop(self) -> None:
+        """Record the running dependents, stop the unit, and wait until it has stopped.
+
+        A container that has outlived the unit is stopped too. Do nothing if systemd is not running.
+
+        :raises ServiceError: the unit or its container does not stop.
+        """
         if not self._manager_runs:
             return
         self.dependents.record(self._show())
@@ -233,7 +265,10 @@ class SystemdService(Service):
         )
 
     def _journal(self, match: str, since: float, lines: int) -> tuple[str, ...]:
-        """Return the last ``lines`` journal messages after ``since`` that satisfy ``match``, oldest first."""
+        """Return the last ``lines`` journal messages after ``since`` that satisfy ``match``, oldest first.
+
+        The result is empty if journalctl is missing or fails.
+        """
         if shutil.which("journalctl") is None:
             return ()
         # Read in reverse, because --lines would otherwise count from --since.
@@ -254,6 +289,8 @@ class SystemdService(Service):
         """Enable or disable the unit, and return whether anything changed.
 
         The daemon reload takes 0.3 s, and is skipped for an inactive unit, which systemd does not keep loaded.
+
+        :raises ServiceError: systemd is not running, or systemctl fails.
         """
         self._require_manager()
         shown = self._show()
@@ -267,6 +304,10 @@ class SystemdService(Service):
         """Queue a ``start`` or ``restart`` job for the unit, without waiting for the job.
 
         The failure counter is reset first, because systemd refuses to start a unit after several crashes in a row.
+
+        A restart records the running dependents first. The start of the recorded dependents is queued last.
+
+        :raises ServiceError: systemd is not running, or rejects the job.
         """
         self._require_manager()
         self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
@@ -287,6 +328,7 @@ class SystemdService(Service):
         return out
 
     def _require_manager(self) -> None:
+        """Raise ``ServiceError`` unless systemd is running on this machine."""
         if not self._manager_runs:
             raise ServiceError(
                 f"{self._unit} cannot be started, as systemd is not running on this machine.",

@@ -54,7 +54,10 @@ def writable_directories(data_dir: str, wal_dir: str | None) -> tuple[str, ...]:
 
 
 def has_trusted_files(release: str) -> bool:
-    """Return whether only root can write the binaries and the manifest of a release. Ignore the directories."""
+    """Return whether only root can write the binaries and the manifest of a release. Ignore the directories.
+
+    Return true if this process is not root, and false if a file cannot be examined.
+    """
     with contextlib.suppress(OSError):
         return os.geteuid() != 0 or not any(is_changeable(os.path.join(release, name)) for name in _RELEASE_FILES)
     return False
@@ -79,6 +82,8 @@ def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]
     """Give unsafe directories and binaries to root, and move untrusted records aside. Return the actions as phrases.
 
     ``Files`` rewrites the generated files, and the module ``release`` reinstalls releases.
+
+    In check mode, only return the actions.
 
     :raises Refused: a path belongs to someone else, or a release has not been reinstalled.
     :raises DataError: a path cannot be changed.
@@ -107,6 +112,7 @@ def _refuse_uncorrectable(found: t.Iterable[UnsafePath], *, check_mode: bool) ->
 
 
 def _refusal(unsafe: UnsafePath) -> Refused:
+    """Build the error for a path that another user can change, with a remedy that gives the path to root."""
     return Refused(
         f"{unsafe.path} {unsafe.reason}, so another user could replace what root reads or runs.",
         remedy=f"Verify its content, then run `chown -h root: {unsafe.path}` and `chmod go-w {unsafe.path}`.",
@@ -128,14 +134,20 @@ def _move_aside(path: str) -> None:
 
 
 def _search_directories(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the unsafe components of the paths to the configuration and release directories."""
+    """Yield the unsafe components of the paths to the configuration and release directories.
+
+    The correction of each component is to give it to root, or a refusal if that is not safe.
+    """
     for directory in filter(os.path.isabs, (paths.config_dir, paths.release_dir, paths.release)):
         for untrusted in iter_untrusted(directory):
             yield _classify(untrusted, directory, paths, GIVE_TO_ROOT)
 
 
 def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the generated files and the records in the configuration directory that another user can change."""
+    """Yield the generated files and the records in the configuration directory that another user can change.
+
+    The correction is to rewrite a generated file, and to move a record aside.
+    """
     for name in list_directory(paths.config_dir):
         path = os.path.join(paths.config_dir, name)
         # These names belong to the collection, so the entries can be replaced regardless of their owner.
@@ -146,7 +158,11 @@ def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 
 
 def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
-    """Yield the unsafe components of the paths to the desired release's binaries and manifest."""
+    """Yield the unsafe components of the paths to the desired release's binaries and manifest.
+
+    The correction is to reinstall the files of a release in ``release_dir``. Other paths are given to root, or refused
+    if that is not safe.
+    """
     if not os.path.isabs(paths.release):
         return
     # Decide by the location, because a user who can change the release can also remove its manifest.
@@ -163,6 +179,9 @@ def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, 
 
     ``destination`` itself is reinstalled if ``correction`` says so. Any other path is given to root if that is safe,
     and is refused otherwise.
+
+    A path is safe to give to root if it belongs to the service user, or is ``destination`` and belongs to root. It must
+    not be a link, a sticky directory, or a directory in which the server writes.
     """
     mode = os.lstat(untrusted.path).st_mode
     is_destination = untrusted.path == os.path.realpath(destination)

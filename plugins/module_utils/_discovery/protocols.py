@@ -29,10 +29,16 @@ class V3DiscoveryService(DiscoveryService):
     protocol = "v3"
 
     def __init__(self, clients: t.Sequence[Client]) -> None:
+        """Store the clients, which requests try in order, and their endpoints."""
         self.endpoints = tuple(client.endpoint for client in clients)
         self._clients = tuple(clients)
 
     def observe(self, token: str) -> ObservedToken:
+        """Read a token's size and registrations from its keys. A token that does not exist is not an error.
+
+        :raises InvalidInput: the token is not valid.
+        :raises ClientError: no endpoint serves the request.
+        """
         root = self._root(token)
         entries = request_from_any(self._clients, lambda client: client.get_prefix(root.encode())).entries
         members = []
@@ -49,6 +55,10 @@ class V3DiscoveryService(DiscoveryService):
         return with_registrations(observed, size, members)
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
+        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written.
+
+        :raises ClientError: no endpoint serves the request.
+        """
         key, value = f"{self._root(observed.token)}_config/size".encode(), str(size).encode()
         written = request_from_any(
             self._clients, lambda client: client.write_if([Write(key, value, observed.revision)])
@@ -56,6 +66,11 @@ class V3DiscoveryService(DiscoveryService):
         return written is not None
 
     def remove(self, token: str) -> None:
+        """Delete all keys of a token: its size and its registrations.
+
+        :raises InvalidInput: the token is not valid.
+        :raises ClientError: no endpoint serves the request.
+        """
         root = self._root(token).encode()
         request_from_any(self._clients, lambda client: client.delete(root, prefix=True))
 
@@ -77,6 +92,9 @@ def environment(
 
     ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in ``etcd.env``, because etcd accepts only
     one bootstrap method.
+
+    For v3, the variables are the token, the endpoints, and the TLS settings and user of ``connection``. For the other
+    protocols, they are the token's URL and a fallback that makes a surplus member exit.
     """
     first = {"ETCD_INITIAL_CLUSTER": "", "ETCD_INITIAL_CLUSTER_STATE": "new"}
     if protocol != "v3":

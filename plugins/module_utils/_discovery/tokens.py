@@ -70,7 +70,10 @@ class ObservedToken:
 
 
 def describe(observed: ObservedToken) -> str:
-    """Describe the state of a token in a sentence without a full stop."""
+    """Describe the state of a token in a sentence without a full stop.
+
+    The sentence says that the token is missing, is unused, or is used by the listed members, and adds any problem.
+    """
     where = observed.url or observed.registry
     text = f"The discovery token {observed.token}" + ("" if observed.token == where else f" ({where})")
     if not observed.exists:
@@ -94,7 +97,11 @@ def facts(observed: ObservedToken) -> dict[str, t.Any]:
 
 
 def with_registrations(observed: ObservedToken, size: str | None, members: t.Sequence[Registration]) -> ObservedToken:
-    """Return a copy of the token with its parsed size, its registrations, and any problem that they show."""
+    """Return a copy of the token with its parsed size, its registrations, and any problem that they show.
+
+    Only the first problem is reported: a missing token, a missing or invalid size, a name that is registered twice, an
+    invalid registration, or more registrations than the size allows.
+    """
     number = int(size) if size is not None and re.match(r"[0-9]{1,4}\Z", size) and int(size) > 0 else None
     names = [member.name for member in members if member.name]
     repeated_names = sorted({name for name in names if names.count(name) > 1})
@@ -116,7 +123,10 @@ def with_registrations(observed: ObservedToken, size: str | None, members: t.Seq
 
 
 def parse_registration(member_id: str, value: str) -> Registration:
-    """Parse a registration. Its key ends with the member ID, and its value has a ``name=url`` pair per peer URL."""
+    """Parse a registration. Its key ends with the member ID, and its value has a ``name=url`` pair per peer URL.
+
+    Leading zeros are removed from the ID. A value without such pairs results in no name and no peer URLs.
+    """
     pairs = [item.partition("=") for item in value.split(",")]
     names = [name for name, equals, _url in pairs if equals]
     return Registration(
@@ -169,6 +179,8 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
 
     An unused token with another size is resized.
 
+    Return whether anything changed, and the token's state before and after. Check mode changes nothing.
+
     :raises Refused: a member has already registered with the token, or it is not a discovery token.
     :raises InvalidInput: the token or the size is not valid.
     :raises ClientError: the discovery service is not available, or rejects the request.
@@ -207,6 +219,8 @@ def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool 
 
 def remove(registry: DiscoveryService, token: str, *, check_mode: bool = False) -> TokenChange:
     """Remove a token with its registrations, if it exists.
+
+    Return whether the token existed, and its state before and after. Check mode removes nothing.
 
     :raises Refused: the path is not a single token, but for example the directory that contains all tokens.
     :raises InvalidInput: the token is not valid, or belongs to a public service and cannot be removed.

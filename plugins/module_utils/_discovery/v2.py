@@ -127,16 +127,30 @@ class V2DiscoveryService(DiscoveryService):
     _root = f"/v2/keys/{PREFIX}"
 
     def __init__(self, endpoints: t.Sequence[str], http: Http) -> None:
+        """Store the endpoints without trailing slashes, and the function that sends requests."""
         self.endpoints = tuple(endpoint.rstrip("/") for endpoint in endpoints)
         self._http = http
 
     def observe(self, token: str) -> ObservedToken:
+        """Read a token's size and registrations from the first available endpoint. A missing token is not an error.
+
+        :raises InvalidInput: the token is not valid.
+        :raises ClientError: no endpoint is available, or the request is rejected.
+        """
         return self._on_any(token, lambda url: read_directory(self._http, token, url))
 
     def resize(self, observed: ObservedToken, size: int) -> bool:
+        """Write a token's size key, unless that key has changed since ``observed``. Return whether it was written.
+
+        :raises ClientError: no endpoint is available, or the request is rejected.
+        """
         condition = f"prevIndex={observed.revision}" if observed.revision else "prevExist=false"
 
         def write(url: str) -> bool:
+            """Send the conditional PUT of the size to a token's URL, and return false if the condition does not hold.
+
+            :raises ClientError: the request fails for another reason.
+            """
             status, body = self._http("PUT", f"{url}/_config/size?{condition}", {"value": str(size)})
             if error_code(body) in _CHANGED_MEANWHILE:
                 return False
@@ -146,7 +160,14 @@ class V2DiscoveryService(DiscoveryService):
         return self._on_any(observed.token, write)
 
     def remove(self, token: str) -> None:
+        """Delete a token with its registrations at the first available endpoint. A missing token is not an error.
+
+        :raises InvalidInput: the token is not valid.
+        :raises ClientError: no endpoint is available, or the request is rejected.
+        """
+
         def remove(url: str) -> None:
+            """Delete the key at ``url`` recursively. Raise ``ClientError`` for any failure except a missing key."""
             status, body = self._http("DELETE", f"{url}?recursive=true")
             if error_code(body) != _KEY_NOT_FOUND:
                 _check_status(url, status, body)
@@ -154,7 +175,12 @@ class V2DiscoveryService(DiscoveryService):
         self._on_any(token, remove)
 
     def _on_any(self, token: str, what: t.Callable[[str], _Answer]) -> _Answer:
-        """Call ``what`` with the token's URL at each endpoint until an endpoint is available, and return its result."""
+        """Call ``what`` with the token's URL at each endpoint until an endpoint is available, and return its result.
+
+        A token that is a URL is used directly. If no endpoint is available, the last endpoint's error is raised.
+
+        :raises InvalidInput: the token is not valid.
+        """
         if "://" in token:
             return what(check_url(token))
         urls = [f"{endpoint}{self._root}/{check_token(token)}" for endpoint in self.endpoints]
@@ -171,7 +197,10 @@ class PublicDiscoveryService(V2DiscoveryService):
     _root = ""
 
     def new(self, size: int) -> str:
-        """Ask the service for a new token for ``size`` members, and return the token's URL."""
+        """Ask the service for a new token for ``size`` members, and return the token's URL.
+
+        :raises Unavailable: the service does not answer with a token.
+        """
         url = f"{self.endpoints[0]}/new?size={size}"
         status, body = self._http("GET", url)
         token = body.strip().strip('"')
@@ -198,6 +227,8 @@ class PublicDiscoveryService(V2DiscoveryService):
 
 def read_directory(http: Http, token: str, url: str) -> ObservedToken:
     """Return the state of the token at ``url`` in the v2 API. The hidden ``_config`` key takes a second request.
+
+    A token that does not exist is not an error.
 
     :raises NotFound: the server does not have this API.
     :raises Unavailable: the server is not available.

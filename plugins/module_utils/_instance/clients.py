@@ -49,6 +49,9 @@ def observe_clients(
     """Return the clients of a running server, or ``None`` if this user may not see the server's sockets.
 
     The server's connections to itself, this process, and the collection's own units are not clients.
+
+    The result groups the incoming connections by client, and also lists the connections of local processes to the
+    cluster's other members. Local clients are named by their command and their unit or container.
     """
     namespace = read_network_namespace(process.pid, root=root)
     # The settings of an unmanaged container have been translated to the ports of the host.
@@ -82,8 +85,10 @@ def match_sockets(
 ) -> Connections:
     """Pair the sockets that the server in ``namespace`` has accepted with the sockets of local clients.
 
-    A pair is found by the client's address and port alone, because a published port changes the server's address.
-    Each network namespace has loopback addresses of its own.
+    A pair is found by the client's address and port alone, because a published port changes the server's address. Each
+    network namespace has loopback addresses of its own.
+
+    The result also has the other sockets that lead to one of the ``client_ports``, and their local acceptors.
     """
     dialed = {
         socket.local: socket
@@ -120,6 +125,7 @@ def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwn
     """Replace the connections of Docker's forwarder for a published port by the local clients of that forwarder."""
 
     def find_forwarder(socket: Socket | None) -> int:
+        """Return the PID of the socket's owner if that process is ``docker-proxy``, or else 0."""
         owner = owners.get(socket.link) if socket is not None else None
         return owner.pid if owner is not None and owner.command == _PORT_FORWARDER else 0
 
@@ -147,11 +153,16 @@ def summarize(
 ) -> ObservedClients:
     """Group connections by client, and leave out the sockets in ``own_links``.
 
+    Clients behind Docker's port forwarder replace the forwarder. At most ``MAX_LISTED`` incoming and outgoing clients
+    are listed, and further incoming clients are only counted. The destinations of the outgoing sockets in ``own_links``
+    are reported separately.
+
     :param has_own_network: whether the server is in a container's network. Then the address that a remote client has
         dialed is unknown.
     """
 
     def describe_local(socket: Socket) -> ObservedClient:
+        """Describe a local client by its socket's addresses, its command, and its container or else its unit."""
         owner = owners.get(socket.link, SocketOwner(0, "", "", ""))
         container = container_names.get(owner.container_id, owner.container_id[:_SHORT_ID_LENGTH])
         unit = "" if container else owner.unit
@@ -160,6 +171,7 @@ def summarize(
         )
 
     def describe_remote(socket: Socket) -> ObservedClient:
+        """Describe a remote client by the server's socket. In a container's network, the dialed address is empty."""
         return ObservedClient(socket.remote[0], "" if has_own_network else socket.local[0], socket.local[1])
 
     found = _look_behind_forwarders(found, owners)
@@ -180,14 +192,20 @@ def summarize(
 
 
 def _count(connections: t.Iterable[ObservedClient]) -> tuple[ObservedClient, ...]:
-    """Merge equal connections. Local clients come first, and then the clients with the most connections."""
+    """Merge equal connections into one client with their number.
+
+    Local clients come first, and then the clients with the most connections.
+    """
     counts = collections.Counter(connections)
     clients = [dataclasses.replace(client, connections=count) for client, count in counts.items()]
     return tuple(sorted(clients, key=lambda client: (not client.local, -client.connections, client.address)))
 
 
 def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]:
-    """Return the names that Docker and Podman have for container IDs. An engine that hangs only costs the names."""
+    """Return the names of running Docker and Podman containers by ID, which may include other IDs than ``ids``.
+
+    An engine is asked only while one of the ``ids`` has no name. An engine that fails or hangs is skipped.
+    """
     names: dict[str, str] = {}
     for engine in (Engine(name, run) for name in ENGINES):
         if ids - names.keys():
@@ -198,9 +216,11 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
 
 
 def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
+    """Return the ports of the client listen URLs in a server's settings, or etcd's default port 2379."""
     urls = ",".join(settings.get(name, "") for name in _LISTEN_SETTINGS).strip(",") or "http://localhost:2379"
     return _list_ports(urls.split(","))
 
 
 def _list_ports(urls: t.Iterable[str]) -> set[int]:
+    """Return the explicit ports of the valid HTTP and HTTPS URLs."""
     return {parts.port for parts in (http_parts(url.strip()) for url in urls) if parts is not None and parts.port}

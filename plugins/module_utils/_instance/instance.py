@@ -118,7 +118,11 @@ def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | No
 
 
 def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = None, dry: bool = False) -> Files:
-    """Return the ``Files`` object of the instance. ``owner`` is needed to select the image of a container."""
+    """Return the ``Files`` object of the instance, which writes nothing with ``dry``.
+
+    Except for a Procfile, the object also manages the etcdctl wrapper, the package guard and the launcher. ``owner`` is
+    needed to select the image of a container.
+    """
     engine = build_engine(instance, run)
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
@@ -128,7 +132,10 @@ def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = No
         return Files(instance.config_dir, dry=dry, **commands)
 
     def container(name: str) -> str:
-        """Return ``IMAGE_ID UID:GID`` for the image with this name."""
+        """Return ``IMAGE_ID UID:GID`` for the image with this name.
+
+        :raises ServiceError: the engine does not have the image, or no ``owner`` was given.
+        """
         image = engine.image_id(name)
         if not image or owner is None:
             raise ServiceError(
@@ -202,6 +209,15 @@ def connector(
     """
 
     def connect(endpoint: str) -> Client:
+        """Return a client for an endpoint.
+
+        For TLS, a missing CA or client certificate comes from the server's files.
+
+        The local URL is replaced by the advertised URL if the server's certificate is not valid for it. If the current
+        files are unusable, the files of the ``desired`` server are tried.
+
+        :raises InvalidInput: the endpoint is not valid, or no usable TLS files were found.
+        """
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
         present, planned = _current_server(instance, run), [desired] if desired is not None else []
@@ -240,6 +256,7 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
     """
 
     def file(server: DesiredServer, name: str) -> str | None:
+        """Return the host path of the file in the setting ``name``, or ``None`` if it is unset or unreadable."""
         path = host_path_mapper(instance, server.unit)(server.environment.get(name, ""))
         return path if server.environment.get(name) and os.access(path, os.R_OK) else None
 
@@ -312,6 +329,8 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
     """Return the instance adjusted to the service name and directories of the machine's only running server.
 
     Return the instance unchanged unless there is exactly one server.
+
+    A server with another service name is assumed to use ``/etc/NAME`` and, outside a container, ``/var/lib/NAME``.
     """
     if len(servers) != 1:
         return instance
@@ -329,6 +348,8 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
 
 def stop(service: Service, *, check_mode: bool, for_good: bool = True) -> list[str]:
     """Stop the server and wait until it has exited. Return the actions, which are empty if it was already stopped.
+
+    A queued start also counts as running. In check mode, only return the actions.
 
     :param for_good: also prevent the supervisor of an unmanaged server from starting it again.
     """
@@ -354,6 +375,9 @@ def decommission(
 
     ``directories`` hold the data, including a separate WAL directory. They are only deleted if ``delete`` is given.
     ``etcd.env`` is removed last, so that a killed run never leaves data without its configuration.
+
+    The certificates and keys are removed too, unless ``keep_certificates`` is set. Check mode only returns the actions,
+    provided that ``files`` is ``dry``.
     """
     done = stop(service, check_mode=check_mode)
     observed = service.observed()

@@ -127,12 +127,14 @@ def observe(
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
 ) -> ObservedHost:
-    """Return the observed state of an instance and its host.
+    """Return the observed state of an instance and its host, without changing either.
 
-    Nothing that is down, missing or unreadable is an error.
+    The state covers the service, files, releases, data, process, health, certificates, clients, fencing and unsafe
+    paths of the instance, and the system, firewall and security policy of the host. The peers may be contacted to check
+    fencing and TLS.
 
-    Unreadable files count as empty, and unreadable data counts as ``initialised``. Both are described in the
-    ``problem`` field of the data.
+    Nothing that is down, missing or unreadable is an error. Unreadable files count as empty, and unreadable data counts
+    as ``initialised``. Both are described in the ``problem`` field of the data.
 
     :param version: the desired etcd version. Before a minor upgrade, the WAL is searched for v2 requests, which newer
         versions do not support.
@@ -140,6 +142,7 @@ def observe(
     :param package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
     :param tls_files: the desired TLS files, by the names of their settings.
     :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
+        Without data, the staging directory of an interrupted restore is observed instead.
     :param backup: the backups to observe, if any.
     :param ports: the TCP ports that the firewall must allow.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
@@ -237,7 +240,10 @@ def observe(
 def _observe_clients(
     service: Service, process: ObservedProcess, local: ObservedEndpoint | None, run: RunCommand
 ) -> ObservedClients | None:
-    """Observe the clients of a running server, and the units that depend on its service."""
+    """Observe the clients of a running server, and the units that depend on its service.
+
+    Return ``None`` if this user may not see the server's sockets.
+    """
     members = (local.members or local.last_known or ()) if local is not None else ()
     clients = observe_clients(process, service.name, members, run)
     if clients is None or not isinstance(service, AdoptableService):
@@ -282,6 +288,9 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
     """Return the names of a few entries in the parent of a separate WAL directory that belong to other users.
 
     The unit makes that parent writable for the server.
+
+    The result is empty for a Procfile. ``lost+found``, the instance's own directories and data that was moved aside are
+    left out.
     """
     parent, wal_name = os.path.split(os.path.normpath(wal_dir))
     if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
@@ -297,7 +306,11 @@ def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> t
 
 
 def _read_backups(instance: Instance, wanted: BackupQuery, own_ids: t.Sequence[str]) -> _Backups:
-    """Read the backup directory in a child process, because it may be on a network share that hangs."""
+    """Read the backup directory in a child process, because it may be on a network share that hangs.
+
+    Return a summary of each cluster's backups and the status of the last upload, or only a ``problem`` if the file
+    system does not answer.
+    """
     note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
     try:
         return read_in_child(
@@ -313,6 +326,8 @@ def _observe_backup(
     """Return the first of these backups, combined with the state of the backup timer and of the last upload.
 
     Return ``None`` if there is no backup, no timer and no problem to report.
+
+    The result also lists backup units that another tool has written.
     """
     schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
@@ -350,6 +365,9 @@ def _summarize_cluster_backups(kept: ClusterBackups, wanted: BackupQuery) -> Obs
     """Summarize the backups of one cluster: its newest snapshot, and the points in time that can be restored.
 
     If verification is wanted, damaged snapshots are listed and skipped until an intact snapshot is found.
+
+    If a point in time is wanted, only intact WAL archives count, and the summary includes the raft term, index and
+    revisions that they reach at that time.
     """
     all_chains, newest_first = kept.chains, list(kept.snapshots)
     damaged = []
@@ -377,7 +395,10 @@ def _summarize_cluster_backups(kept: ClusterBackups, wanted: BackupQuery) -> Obs
 
 
 def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tuple[ObservedFiles, list[str]]:
-    """Return the observed state of the instance's files, and an error message for each unreadable file."""
+    """Return the observed state of the instance's files, and an error message for each unreadable file.
+
+    If a file is unreadable, it counts as empty, and the state has only the environment files, the unit and the release.
+    """
     files = build_files(instance, run)
     try:
         return dataclasses.replace(files.observed(), unit=service.unit()), []
@@ -385,6 +406,10 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
         hidden: list[str] = []
 
     def seen(read: t.Callable[[], str | None]) -> str | None:
+        """Return the result of ``read``.
+
+        After a ``DataError``, add its message to ``hidden`` and return an empty string.
+        """
         try:
             return read()
         except DataError as error:
@@ -579,6 +604,9 @@ def _with_logged_causes(
     """Return the service state and the data, with the causes of an unhealthy server added from the server's log.
 
     Only the lines since the last change of the WAL directory are read. That directory changes at every start.
+
+    The causes are the fatal error of a server that has exited, a message about damaged data, and the raft term in which
+    the member is stuck.
     """
     changed = inode_change_time(data.wal_path)
     log = service.log(since=changed - _LOG_MARGIN_SECONDS, lines=_MAX_LOG_LINES) if changed else ()
@@ -594,7 +622,10 @@ def _with_logged_causes(
 
 
 def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client]) -> ObservedEndpoint | None:
-    """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown."""
+    """Check the health of a server through its local client URL. Return ``None`` if that URL is unknown.
+
+    If no client can be created, for example without usable TLS files, the result is unhealthy and ``denied``.
+    """
     endpoint = local_url(process.environment) if process.environment or process.executable else ""
     if not endpoint:  # the settings are unreadable, or contain no client URL
         return None

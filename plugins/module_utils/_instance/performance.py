@@ -109,6 +109,7 @@ def _cgroup_usage(directory: str, hierarchy: _Hierarchy) -> MemoryUsage | None:
 
 
 def _read(directory: str, name: str) -> str:
+    """Return the content of the file ``name`` in a directory, or an empty string if the file is unreadable."""
     return read_text(os.path.join(directory, name))
 
 
@@ -222,6 +223,8 @@ def measure(
 
     Histograms and counters are totals since the server started, so only their difference describes the current state.
     Return ``None`` if the server is not running, serves no metrics, or restarts during the measurement.
+
+    The measurement takes at least ``MEASUREMENT_SECONDS``. The result also has the number of recent leader changes.
 
     :param on_host: converts a path of the server to a path on this host.
     """

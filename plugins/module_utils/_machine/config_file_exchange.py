@@ -57,6 +57,8 @@ _EXCHANGE = _Exchange()
 def read_settings(content: bytes, path: str) -> dict[str, str]:
     """Return the settings of a configuration file, parsed on this host or by the controller.
 
+    If the controller still has to parse the file, the content is queued for it, with passwords hidden.
+
     :raises DataError: this host has no PyYAML, and the controller has not parsed the file yet.
     """
     try:
@@ -80,6 +82,10 @@ def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.An
     """
 
     def wrapped(module: t.Any) -> Result:
+        """Run ``act`` with the settings from the option ``parsed_config_files``, and reset the exchange afterwards.
+
+        The files that still need parsing are added to the details of a ``QuorumError``.
+        """
         option = module.params.get(OPTION)
         _EXCHANGE.parsed = json.loads(option)[OPTION] if option else None
         try:
@@ -118,4 +124,5 @@ def option_value(parsed: t.Mapping[str, t.Mapping[str, str]]) -> str:
 
 
 def _digest(content: bytes) -> str:
+    """Return the hexadecimal SHA-256 digest of a file's content."""
     return hashlib.sha256(content).hexdigest()

@@ -63,7 +63,10 @@ def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> 
 
 
 def read_all_sockets(ports: t.Collection[int], *, root: str = "/proc") -> dict[str, list[Socket]]:
-    """Return the result of ``read_sockets`` for each network namespace, such as those of containers."""
+    """Return the established sockets that have one of ``ports`` at either end, by network namespace.
+
+    All namespaces that have a visible process are read, including the namespaces of containers.
+    """
     pids = {read_network_namespace(pid, root=root): pid for pid in reversed(_process.all_pids(root=root))}
     return {namespace: read_sockets(pid, ports, root=root) for namespace, pid in pids.items() if namespace}
 
@@ -81,6 +84,7 @@ def find_owners(links: t.AbstractSet[str], *, root: str = "/proc") -> dict[str, 
 
 
 def _describe_process(pid: int, root: str) -> SocketOwner:
+    """Return the command name, systemd service and container ID of a process, from its ``comm`` and cgroup."""
     # The machine may be a container itself.
     outer_ids = _CONTAINER_ID.findall(_read(f"{root}/1/cgroup"))
     ids = [found for found in _CONTAINER_ID.findall(_read(f"{root}/{pid}/cgroup")) if found not in outer_ids]
@@ -89,6 +93,7 @@ def _describe_process(pid: int, root: str) -> SocketOwner:
 
 
 def _parse_endpoint(text: str) -> Endpoint:
+    """Parse a hexadecimal ``ADDRESS:PORT`` from ``/proc/net/tcp`` into an IP address and a port number."""
     address, _colon, port = text.partition(":")
     return _parse_address(address), int(port, 16)
 
@@ -102,6 +107,7 @@ def _parse_address(digits: str) -> str:
 
 
 def _read(path: str) -> str:
+    """Return the content of a file, or an empty string if the file cannot be read."""
     with contextlib.suppress(OSError):  # the process has exited
         return read_bytes(path).decode(errors="replace")
     return ""

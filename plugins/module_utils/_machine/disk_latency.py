@@ -36,6 +36,8 @@ def time_writes(path: str) -> WriteTimes | None:
     """Measure the fdatasync latency of small sequential writes in ``path``, or in its nearest existing parent.
 
     Return ``None`` if the test file cannot be written. The file has no name, so a killed process leaves nothing behind.
+
+    The measurement preallocates 22 MiB and takes up to 3 s. The result has the 99th percentile of the sync times.
     """
     directory = nearest_existing_directory(path)
     times: list[float] = []

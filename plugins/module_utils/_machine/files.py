@@ -48,7 +48,10 @@ def require_regular(descriptor: int, path: str) -> None:
 
 
 def _open_regular(path: str, flags: int) -> int:
-    """Open a regular file and return its descriptor. Reject named pipes and devices, which could block forever."""
+    """Open a regular file and return its descriptor.
+
+    :raises OSError: the file cannot be opened or is not regular. A named pipe or device could block forever.
+    """
     descriptor = os.open(path, flags | os.O_NONBLOCK | os.O_NOCTTY)
     try:
         require_regular(descriptor, path)
@@ -274,6 +277,7 @@ def no_space_error(path: str, target: str) -> DataError:
 
 
 def _wait_for_lock(handle: int, waiting: Waiting) -> None:
+    """Try to take an exclusive ``flock`` until ``waiting`` is over, and then raise ``BlockingIOError``."""
     while True:
         try:
             return fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -115,12 +115,17 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
     """Return the active firewall and which of the TCP ``ports`` it blocks, or ``None`` if no firewall is active.
 
     A port counts as open if any rule allows it, even if only for some addresses.
+
+    Only ufw and firewalld are recognized, from their configuration files. For firewalld, the result has the blocked
+    ports of the default zone, and of each other zone that has an address of this machine.
     """
 
     def read(path: str) -> str:
+        """Return the content of a file below ``root``, or an empty string if the file is unreadable."""
         return read_text(os.path.join(root, path))
 
     def closed_in(zone: str) -> tuple[int, ...]:
+        """Return the ``ports`` that a firewalld zone does not open."""
         return _closed_ports(ports, _opened_by_firewalld(zone_definition(zone, root)))
 
     if re.search(r"^ENABLED=\W?yes", read("etc/ufw/ufw.conf"), re.MULTILINE | re.IGNORECASE):
@@ -136,10 +141,12 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
 
 
 def _closed_ports(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[int, ...]:
+    """Return the ports that are in none of the ``opened`` ranges."""
     return tuple(port for port in ports if not any(port in some for some in opened))
 
 
 def _opened_by_ufw(rules: str) -> list[range]:
+    """Return the port ranges that the content of ufw's ``user.rules`` opens for incoming TCP connections."""
     return [_parse_port_range(part) for ports in _UFW_RULE.findall(rules) for part in ports.split(",")]
 
 

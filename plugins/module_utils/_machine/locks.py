@@ -30,6 +30,9 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
     exits. Without root privileges, there is no private location that all runs agree on, so only the directory itself is
     locked.
 
+    Root locks a file in ``/run/quorum.etcd-locks``. It also locks the directory itself, but waits for that lock only if
+    another root process holds it.
+
     :raises BlockingIOError: another run still holds the lock.
     :raises OSError: the lock cannot be taken.
     """
@@ -60,6 +63,7 @@ def directory_lock(directory: str, *, limit: float | None = None) -> t.Iterator[
 
 
 def _try_lock(descriptor: int) -> bool:
+    """Take an exclusive ``flock`` without waiting, and return whether that succeeded."""
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

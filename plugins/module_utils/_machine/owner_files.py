@@ -28,6 +28,7 @@ class UnsafePathError(OSError):
     """A path leads through another user's symbolic link, or to a special file."""
 
     def __init__(self, path: str, reason: str) -> None:
+        """Create an ``EPERM`` error with ``reason`` as its message and ``path`` as its file name."""
         super().__init__(errno.EPERM, reason, path)
 
 
@@ -51,18 +52,21 @@ def open_descriptor(path: str, *, directory: bool = False) -> int:
 
 
 def open_file(path: str, buffering: int = -1) -> t.BinaryIO:
-    """Open a regular file for reading. See ``open_descriptor``."""
+    """Open a regular file for binary reading. Raise ``OSError`` for an unsafe link or another type of file."""
     return open(open_descriptor(path), "rb", buffering=buffering)
 
 
 def read_file(path: str, limit: int = -1) -> bytes:
-    """Read a regular file, up to ``limit`` bytes. See ``open_descriptor``."""
+    """Read up to ``limit`` bytes of a regular file. Raise ``OSError`` for an unsafe link or another type of file."""
     with open_file(path) as stream:
         return stream.read(limit)
 
 
 def open_directory(path: str) -> t.ContextManager[int]:
-    """Open a directory for the ``dir_fd`` arguments of a ``with`` block. See ``open_descriptor``."""
+    """Return a context manager that yields a directory's descriptor, for ``dir_fd`` arguments, and closes it.
+
+    :raises OSError: the directory cannot be opened, or the path has an unsafe link.
+    """
     return _closing(open_descriptor(path, directory=True))
 
 
@@ -78,7 +82,10 @@ def open_entry(directory: int, name: str) -> t.BinaryIO:
 
 
 def create_entry(directory: int, name: str, mode: int) -> t.BinaryIO:
-    """Create a file in a directory. An existing entry is removed first, and never written to."""
+    """Create a file with ``mode`` in a directory, and return it open for binary writing.
+
+    An existing entry is removed first, and never written to.
+    """
     with contextlib.suppress(FileNotFoundError):
         os.unlink(name, dir_fd=directory)
     stream = open(os.open(name, _CREATE, mode, dir_fd=directory), "wb")  # noqa: SIM115
@@ -157,6 +164,7 @@ def create_private_directory(path: str) -> t.Iterator[str]:
 
 
 def _change_owner(descriptor: int, owner: tuple[int, int], mode: int) -> None:
+    """Set the owner (UID, GID) and the mode of an open file or directory."""
     os.fchown(descriptor, *owner)
     os.fchmod(descriptor, mode)
 
@@ -173,6 +181,7 @@ def _require_type(path: str, status: os.stat_result, *, directory: bool) -> None
 
 @contextlib.contextmanager
 def _closing(descriptor: int) -> t.Iterator[int]:
+    """Yield a file descriptor, and close it after the ``with`` block."""
     try:
         yield descriptor
     finally:

@@ -88,7 +88,8 @@ def path_for_children(descriptor: int) -> str:
 def resolve_path(path: str, *, create: bool = False) -> int:
     """Return an ``O_PATH`` descriptor for a file or directory, without following unsafe links.
 
-    See ``pinned_directory``.
+    :param create: create each missing component as a directory with mode 0755.
+    :raises OSError: the path cannot be opened, or contains an unsafe link (``UnsafeLinkError``).
     """
     try:
         return _resolve(os.fspath(path), None, create=create, depth=0)
@@ -98,7 +99,13 @@ def resolve_path(path: str, *, create: bool = False) -> int:
 
 
 def _resolve(path: str, start: int | None, *, create: bool, depth: int) -> int:
-    """Return an ``O_PATH`` descriptor for ``path``, which may be relative to the directory ``start``."""
+    """Return an ``O_PATH`` descriptor for ``path``, which may be relative to the directory ``start``.
+
+    Only safe links are followed, and ``depth`` counts their nesting.
+
+    :param create: create each missing component as a directory.
+    :raises OSError: a component cannot be opened or is an unsafe link, or the links are nested too deeply.
+    """
     if depth > _MAX_SYMLINK_DEPTH:
         raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
     current = os.open("/" if os.path.isabs(path) else ".", os.O_PATH, dir_fd=start)

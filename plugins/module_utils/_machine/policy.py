@@ -26,6 +26,9 @@ _SHARED_DIRECTORIES = ("/home", "/media", "/opt", "/srv")
 def observe(programs: t.Iterable[str], data_dir: str, log_dir: str, *, root: str = "/") -> ObservedPolicy | None:
     """Return the SELinux and fapolicyd state that affects a server, or ``None`` if neither is enabled.
 
+    The result has the SELinux types of the binaries, the unrelated entries next to the WAL directory that a relabeling
+    would affect, and whether fapolicyd is active.
+
     :param programs: the binaries whose SELinux types are read if SELinux is enforcing. For a missing binary, the type
         of the nearest existing directory is read, because a new file inherits that type.
     :param log_dir: the WAL directory of a server that runs in a container, or else an empty string.

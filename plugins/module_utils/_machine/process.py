@@ -64,6 +64,10 @@ def observe(pid: int, *, root: str = "/proc") -> ObservedProcess | None:
     In the result, ``executable`` and ``environment`` are empty if this user may not read them. ``environment`` includes
     the settings from flags or the configuration file, with secrets redacted. ``started`` is in seconds since the epoch.
     It is only accurate to a second, like the kernel's boot time.
+
+    The result also has the arguments, whether the binary has been replaced, and any HTTP proxy for peer connections.
+
+    :raises DataError: the server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
     if not is_etcd(pid, root=root):
         return None
@@ -93,6 +97,8 @@ def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
 
     ``own_urls`` are the server's advertised peer URLs. The peers are assumed to be on the same machine, or in the same
     network or domain, as the first of these URLs.
+
+    The result is empty without a proxy variable, or if the peers are on loopback or covered by ``NO_PROXY``.
     """
     proxy = next((variables[name] for name in _PROXY_VARIABLES if variables.get(name)), "")
     host = ""
@@ -188,7 +194,10 @@ def _is_proxy(pid: int, root: str) -> bool:
 
 
 def in_container(pid: int, *, root: str = "/proc") -> bool:
-    """Return whether a process has a different root directory than the current process."""
+    """Return whether a process has a different root directory than the current process.
+
+    Return false if the root directory is unreadable, for example because the process belongs to another user.
+    """
     try:
         return not os.path.samefile(f"{root}/{pid}/root", "/")
     except OSError:
@@ -348,7 +357,7 @@ def executable(pid: int, *, root: str = "/proc") -> str:
 
 
 def working_directory(pid: int, *, root: str = "/proc") -> str:
-    """Return the working directory of a process."""
+    """Return the working directory of a process, or an empty string if it cannot be read."""
     return _read_link(f"{root}/{pid}/cwd")
 
 

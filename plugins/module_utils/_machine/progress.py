@@ -31,7 +31,10 @@ _POLL_SECONDS = 1.0
 
 
 def cpu_seconds(pid: int) -> float:
-    """Return the CPU time, user plus system, that a process has used, in seconds."""
+    """Return the CPU time, user plus system, that a process has used, in seconds.
+
+    :raises OSError: the process does not exist.
+    """
     with open(f"/proc/{pid}/stat", encoding="utf-8", errors="replace") as stream:
         user, system = stream.read().rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
@@ -105,7 +108,10 @@ def _read_io_counters(pid: int) -> str:
 
 
 def measure_server_work(pid: int) -> float:
-    """Return ``measure_work`` a process plus the seconds that it has waited for a CPU, which is not a stall."""
+    """Return the result of ``measure_work`` plus the seconds that the process has waited for a CPU.
+
+    Waiting for a CPU is not a stall.
+    """
     return measure_work(pid) + cpu_times(pid).waited
 
 
@@ -116,6 +122,7 @@ class Progress:
     """
 
     def __init__(self, now: float, limit: float = STALL_TIMEOUT_SECONDS, idle: float = IDLE_WORK_PER_SECOND) -> None:
+        """Start the wait for progress at the monotonic time ``now``."""
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:

@@ -60,6 +60,9 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
 
     ``running`` is the release of the running kernel. Kernel updates are ignored in a container, which runs the kernel
     of its host.
+
+    The reasons are a kernel update, a file in ``/run`` that requests a reboot and, on Red Hat, an update of glibc,
+    systemd or D-Bus since the boot.
     """
     reasons = []
     booted = _process.init_start_time(root=os.path.join(root, "proc"))
@@ -131,7 +134,10 @@ def _integers(text: str) -> list[int]:
 
 
 def drained_until(service: str, root: str = "/") -> float:
-    """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained."""
+    """Return when the drain marker of a service expires, in seconds since the epoch, or 0 if it is not drained.
+
+    A marker that has expired, or that expires more than ``DRAIN_EXPIRY_SECONDS`` from now, is ignored.
+    """
     with contextlib.suppress(ValueError):
         until = float(read_text(_drain_marker_path(service, root)))
         # A marker that expires too far in the future, because the clock was set back, is ignored.

@@ -107,6 +107,8 @@ def directory_problem(path: str, owner: Owner) -> str:
     """Check that a directory exists, has the mode 0700 and belongs to ``owner``.
 
     Return a short description of the first problem, such as ``missing`` or ``mode 0755``, or an empty string.
+
+    The owner is checked only if this process is root, and also for the subdirectory ``member``.
     """
     try:
         status = os.stat(path)
@@ -141,6 +143,8 @@ def make_directory(path: str, owner: Owner, *, owns_parent: bool = True) -> None
     """Create a directory with mode 0700 for ``owner``, or correct the mode and owner of an existing directory.
 
     If the owner was wrong, the owner of the content is changed too. Missing parents are created with mode 0755.
+
+    Owners are only changed if this process is root.
 
     :param owns_parent: also give a newly created parent to ``owner``. Only the parent of a WAL directory needs this,
         because etcd creates that directory next to its final path and then renames it.

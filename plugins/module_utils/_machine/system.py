@@ -49,6 +49,9 @@ def observe(*, root: str = "/") -> ObservedSystem:
     """Return the observed state of this machine, including its pending reboot and its running etcd servers.
 
     In the result, ``architecture`` is named as in etcd's releases, and ``distribution`` is the ID from os-release.
+
+    The state also includes the host name, the addresses, the OS family, the service manager, the boot ID, and the UID
+    and PID namespace of this process.
     """
     release = _os_release(root)
     names = [release.get("ID", ""), *release.get("ID_LIKE", "").split()]
@@ -145,5 +148,6 @@ def _loopback_host_names(root: str) -> tuple[str, ...]:
 
 
 def _os_release(root: str) -> dict[str, str]:
+    """Return the variables in ``/etc/os-release``, or else in ``/usr/lib/os-release``."""
     paths = (os.path.join(root, path) for path in ("etc/os-release", "usr/lib/os-release"))
     return parse(next(filter(None, map(read_text, paths)), ""))

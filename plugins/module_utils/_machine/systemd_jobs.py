@@ -60,7 +60,10 @@ def queued_text(units: t.Sequence[str]) -> str:
 
 
 def _ordered_after(units: t.Sequence[str], run: RunCommand) -> list[frozenset[str]]:
-    """Return the property ``After`` of each unit."""
+    """Return the units in the ``After`` property of each unit.
+
+    All sets are empty if systemctl's answer is incomplete.
+    """
     shown = run(["systemctl", "show", "--property", "After", "--", *units])[1] if units else ""
     found = [frozenset(line.split()) for line in _AFTER.findall(shown)]
     return found if len(found) == len(units) else [frozenset() for _unit in units]

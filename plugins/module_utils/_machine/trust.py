@@ -89,6 +89,8 @@ def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
 def is_changeable(path: str) -> bool:
     """Return whether a directory entry belongs to another user or is writable by others. Ignore its parents.
 
+    A missing entry is not changeable. Root, the current user and their groups do not count as others.
+
     :raises OSError: the entry exists, but cannot be examined.
     """
     try:
@@ -116,6 +118,9 @@ def privilege_drop_for(binary: str) -> list[str]:
     """Return the prefix for a short command that runs ``binary``; an empty list if root can trust the binary.
 
     The prefix runs the command as the user who controls the binary, or as ``nobody`` if several users do.
+
+    The command then has a minimal environment and is killed after 30 s. The list is also empty if this process is not
+    root.
     """
     if os.geteuid() != 0:
         return []
@@ -154,6 +159,8 @@ def give_to_root(path: str) -> None:
     The previous owner keeps read and execute access. If necessary, the path is given to that user's primary group for
     this purpose.
 
+    A binary also loses its setuid and setgid bits.
+
     :raises OSError: the path cannot be changed.
     """
     status = os.stat(path)
@@ -176,7 +183,11 @@ def give_to_root(path: str) -> None:
 
 
 def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
-    """Return why another user can change this component, or an empty string."""
+    """Return why another user can change this component, or an empty string.
+
+    The reasons are another owner, and write access for all users, through an ACL, or for an untrusted group. The mode
+    is ignored for a link, and for a sticky directory unless it ``is_last`` in the path.
+    """
     if status.st_uid not in (0, os.geteuid()):
         return f"belongs to the user {user_name(status.st_uid)}"
     # In a sticky directory, only the owner of an entry can replace it, and the next component has its own check.
@@ -196,12 +207,14 @@ def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
 
 
 def _has_acl(path: str) -> bool:
+    """Return whether a path has a POSIX access ACL. Return false if its attributes cannot be read."""
     with contextlib.suppress(OSError):  # the file system has no extended attributes
         return _ACL_ATTRIBUTE in os.listxattr(path)
     return False
 
 
 def _split(path: str) -> list[str]:
+    """Split a path into its components, without empty and ``.`` components."""
     return [name for name in path.split("/") if name not in ("", ".")]
 
 
@@ -213,6 +226,7 @@ def user_name(uid: int) -> str:
 
 
 def _group_name(gid: int) -> str:
+    """Return the name of a group, or the ID if the group has no name."""
     with contextlib.suppress(KeyError):
         return grp.getgrgid(gid).gr_name
     return str(gid)

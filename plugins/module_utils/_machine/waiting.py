@@ -41,6 +41,9 @@ class Waiting:
         """Return the state after a sample of the total work so far, which is ``None`` if it cannot be measured.
 
         Only work beyond the highest earlier sample is progress, so an attempt that starts over does not count twice.
+
+        The first sample only sets the baseline. A sample is ignored if it follows the last sample within a tenth of the
+        limit.
         """
         if work is None:
             return self
@@ -69,6 +72,7 @@ def start_in_thread(call: t.Callable[[], Result]) -> concurrent.futures.Future[R
     future: concurrent.futures.Future[Result] = concurrent.futures.Future()
 
     def run() -> None:
+        """Run ``call``, and store its result or its exception in the future."""
         try:
             future.set_result(call())
         except Exception as error:  # noqa: BLE001 - the future raises it for the caller

@@ -78,6 +78,7 @@ class HostTool:
     """
 
     def __init__(self, release_dir: str = "", *, archive: str = "", checksum: str = "") -> None:
+        """Derive the tool's path from ``release_dir``, and decode ``archive``. No file is accessed."""
         self.directory = release_dir if os.path.isabs(release_dir) else DEFAULT_DIRECTORY
         self.path = os.path.join(self.directory, FILE_NAME)
         self._archive = base64.b64decode(archive)
@@ -101,6 +102,9 @@ class HostTool:
     def install(self, service_user: str) -> None:
         """Install the desired tool, unless the host has this tool or a newer version.
 
+        In any case, create the directory, make it writable by root only, and remove the temporary files of killed runs.
+        Without an ``archive``, no tool is written.
+
         :raises Refused: the directory belongs to a user other than root and ``service_user``.
         :raises OSError: the tool cannot be written.
         """
@@ -118,8 +122,9 @@ class HostTool:
 def stable_interpreter_path(python: str) -> str:
     """Return a path to this interpreter that survives an upgrade of the distribution.
 
-    Ansible prefers paths such as /usr/bin/python3.11, which the next release of the distribution removes. The path is
-    kept if the interpreter is not the default version, or belongs to a virtual environment with its own libraries.
+    Ansible prefers paths such as /usr/bin/python3.11, which the next release of the distribution removes. The result is
+    ``/usr/bin/python3`` if that is the same file. ``python`` is returned unchanged if it is not the default version, or
+    belongs to a virtual environment with its own libraries.
     """
     in_environment = os.path.exists(os.path.join(os.path.dirname(python), "../pyvenv.cfg"))
     with contextlib.suppress(OSError):

@@ -53,6 +53,7 @@ class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
     def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
+        """Derive the paths of the script, its options file and its link. No file is accessed."""
         self.link = os.path.join(os.path.dirname(LINK), drain_command_name(service))
         self.path = os.path.join(config_dir, COMMAND)
         self._config_dir = config_dir
@@ -97,6 +98,8 @@ class DrainCommand:
         """Install the host tool, then write the options, the launcher script and its link on the PATH.
 
         The script is replaced atomically and after the tool, so units find a working command at any time.
+
+        The configuration directory is first made writable by root only. An existing file at the link's path is kept.
 
         :raises Refused: a directory belongs to a user other than root and the service user.
         :raises OSError: a file cannot be written.

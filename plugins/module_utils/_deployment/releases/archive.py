@@ -70,6 +70,8 @@ def publish(staged: str, dest: str, previous: str) -> None:
     An existing ``dest`` is first renamed to ``previous``.
 
     Processes that run a replaced release are not affected, because they keep its files open.
+
+    If ``staged`` cannot be renamed, ``previous`` is renamed back, and the ``OSError`` is raised.
     """
     for name in os.listdir(staged):
         sync(os.path.join(staged, name))
@@ -99,6 +101,7 @@ class DiskSpace(t.NamedTuple):
     needed: int
 
     def __str__(self) -> str:
+        """Return a clause that states the path, its free space and the needed space in MB."""
         return f"{self.path} has {self.free // _MB} MB free, and up to {self.needed // _MB} MB are needed"
 
 

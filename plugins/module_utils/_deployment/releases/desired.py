@@ -33,6 +33,7 @@ class OnController(QuorumError):
     """
 
     def __init__(self, source: str, names: t.Sequence[str] = ()) -> None:
+        """Build the message, and put ``source`` and ``names`` into ``details["wanted"]`` for the action plugin."""
         wanted = {"source": source, "names": list(names)}
         super().__init__(f"{source} is on the controller, and was not copied.", wanted=wanted)
 
@@ -46,6 +47,7 @@ class Attempt(t.NamedTuple):
 
 
 def is_on_controller(source: str) -> bool:
+    """Return whether a source is a ``controller://`` URL."""
     return source.startswith(f"{SCHEME}://")
 
 
@@ -98,6 +100,8 @@ def password_masks(sources: t.Iterable[str]) -> set[str]:
     """Return the strings to mask in any output, so that the passwords in the sources' URLs stay secret.
 
     Each string has the form ``:PASSWORD@``, so that the same word is not masked elsewhere, for example in a path.
+
+    Each password is included both as written and percent-decoded.
     """
     parts = map(url_password, sources)
     return {f":{word}@" for password in parts if password for word in (password, urllib.parse.unquote(password))}
@@ -114,6 +118,8 @@ def desired_release(
     cache: str = "",
 ) -> DesiredRelease:
     """Validate the module's options and return the desired release. ``machine`` is the output of ``uname -m``.
+
+    Paths and checksums are normalized, and ``arch`` defaults to the architecture of ``machine``.
 
     :raises InvalidInput: an option is not valid. The message lists all problems.
     """

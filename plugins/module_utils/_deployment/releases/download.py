@@ -42,6 +42,7 @@ class UrlFetcher:
     """
 
     def __init__(self, timeout: float) -> None:
+        """Store the timeout in seconds, and raise ``InvalidInput`` unless it is greater than 0."""
         check_timeout(timeout)
         self._timeout = timeout
 
@@ -75,7 +76,10 @@ class UrlFetcher:
         answer.close()
 
     def _stream(self, url: str, *, limit: int, write: t.Callable[[bytes], t.Any]) -> None:
-        """Pass the content of a URL to ``write`` in chunks. Fail if it is truncated or exceeds ``limit`` bytes."""
+        """Pass the content of a URL to ``write`` in chunks.
+
+        :raises ReleaseError: the file cannot be fetched or written, is truncated, or exceeds ``limit`` bytes.
+        """
         got = 0
         try:
             answer, length = self._open(url)
@@ -103,7 +107,12 @@ class UrlFetcher:
         return answer, int(length) if length and length.isdigit() else None
 
     def _follow_redirects(self, url: str, headers: dict[str, str] | None) -> t.Any:
-        """Open a URL and follow safe redirects. ``open_url`` itself would follow a redirect from https to http."""
+        """Open a URL and follow safe redirects. ``open_url`` itself would follow a redirect from https to http.
+
+        Return the open response. HTTP and network errors are raised unchanged.
+
+        :raises ReleaseError: a redirect is unsafe, or there are too many redirects.
+        """
         for _redirect in range(_MAX_REDIRECTS):
             try:
                 return open_url(
@@ -152,7 +161,10 @@ def redirect_target(url: str, location: str) -> str:
 
 
 def _open_file(path: str) -> tuple[t.BinaryIO, int]:
-    """Open a regular file, and return it with its size. Reject pipes and devices, which could block forever."""
+    """Open a regular file, and return it with its size in bytes.
+
+    :raises OSError: the file cannot be opened or is not regular. A pipe or device could block forever.
+    """
     status = os.stat(path)
     if not stat.S_ISREG(status.st_mode):
         raise OSError("not a regular file")

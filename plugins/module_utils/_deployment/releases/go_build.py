@@ -82,10 +82,11 @@ class GoBuilder:
     def __call__(self, version: Version, arch: str, workdir: str) -> dict[str, str]:
         """Build ``etcd``, ``etcdctl`` and ``etcdutl`` in ``workdir``, and return their paths by name.
 
-        A build takes several minutes and up to 2 GB of disk space. If ``workdir`` is empty, only check that a module
-        proxy has this version, and return an empty dictionary.
+        The source code comes from a Go module proxy, and a toolchain is downloaded if no suitable Go is installed. A
+        build takes several minutes and up to 2 GB of disk space. If ``workdir`` is an empty string, only check that a
+        module proxy has this version, and return an empty dictionary.
 
-        :raises ReleaseError: the build is not possible, or failed.
+        :raises ReleaseError: the version is older than 3.5, no proxy has it, no Go is available, or the build failed.
         """
         if version < Version(3, 5, 0):
             raise ReleaseError(f"etcd {version.line} cannot be built from the Go module proxy; use an archive")
@@ -133,7 +134,7 @@ class GoBuilder:
             return 127, "", f"{args[0]}: {error.strerror or error}"
 
     def _installed(self, workdir: str) -> _Go | None:
-        """Return the newest Go that is installed on this machine, or ``None``."""
+        """Return the newest Go on the PATH or in the usual directories, by running ``go version``, or ``None``."""
         toolchains: list[_Go] = []
         on_path = shutil.which("go", path=self.environ.get("PATH", os.defpath))
         for path in dict.fromkeys(filter(None, (on_path, *_USUAL_GO_PATHS))):
@@ -147,6 +148,8 @@ class GoBuilder:
 
     def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
         """Return the module proxy URLs in ``GOPROXY``, taken from the environment, Go's settings or Go's default.
+
+        ``direct`` is skipped, and the list ends at ``off``.
 
         :raises ReleaseError: the setting contains no proxy.
         """
@@ -193,6 +196,8 @@ class GoBuilder:
 
         An installed Go that is new enough is preferred, then the pinned toolchain. If that toolchain is too old or
         unavailable, an installed Go that can download a newer toolchain by itself is used.
+
+        :raises ReleaseError: no usable Go is installed, and no toolchain can be downloaded.
         """
         if installed is not None and installed.version >= needs:
             return installed
@@ -217,7 +222,12 @@ class GoBuilder:
             raise
 
     def _fetch_toolchain(self, proxies: list[str], workdir: str) -> str:
-        """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary."""
+        """Unpack the pinned toolchain from the cache or from a proxy, and return the path of its ``go`` binary.
+
+        The toolchain is verified and unpacked below ``workdir``. A downloaded archive is added to the cache.
+
+        :raises ReleaseError: no proxy provides an archive with the pinned hash.
+        """
         name = f"v0.0.1-go{TOOLCHAIN}.linux-{upstream_arch(self.machine)}"
         root = os.path.join(workdir, "toolchain")
         cached = os.path.join(self.cache, GO, f"{name}.zip") if self.cache else ""
@@ -242,7 +252,12 @@ class GoBuilder:
         raise ReleaseError(f"Go {TOOLCHAIN} cannot be downloaded: {', '.join(reasons)}")
 
     def _unpack_toolchain(self, archive: str, root: str, name: str) -> str:
-        """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary."""
+        """Unpack a toolchain archive into ``root``, verify its hash, and return the path of its ``go`` binary.
+
+        The toolchain's binaries are made executable, and its ``go.mod`` files are restored.
+
+        :raises ReleaseError: the archive is corrupt, or does not have the pinned hash.
+        """
         got = unpack_module(archive, root, f"golang.org/toolchain@{name}/")
         if got != TOOLCHAIN_HASHES[upstream_arch(self.machine)]:
             raise ReleaseError(

@@ -42,6 +42,8 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
     asked directly, because not every engine has a command for this. Pulling is left to the engine, which has the
     logins, mirrors and certificates.
 
+    If the registry asks for a token, the request is repeated with an anonymous token.
+
     :param insecure: connect without TLS.
     """
     path = image.repository.partition("/")[2]
@@ -68,7 +70,12 @@ def registry_lacks_image(image: ImageName, fetcher: UrlFetcher, *, insecure: boo
 
 
 def _anonymous_token(challenge: str, fetcher: UrlFetcher) -> str:
-    """Request the token that registries require even for public images, following a ``WWW-Authenticate`` header."""
+    """Request the token that registries require even for public images, following a ``WWW-Authenticate`` header.
+
+    :raises ReleaseError: the request fails.
+    :raises KeyError: the header has no realm, or the answer has no token.
+    :raises ValueError: the answer is not JSON.
+    """
     options = dict(re.findall(r'(\w+)="([^"]*)"', challenge))
     query = urllib.parse.urlencode({key: options[key] for key in ("service", "scope") if key in options})
     answer = json.loads(fetcher.read(f"{options['realm']}?{query}", limit=_MAX_TOKEN_BYTES))
@@ -134,6 +141,9 @@ def desired_image(
 ) -> DesiredImage:
     """Validate the module's options and return the desired image. The default source is the image's name.
 
+    A ``file://`` source becomes a path, and a source without a tag takes the tag of ``name``. A leading ``v`` is
+    removed from ``version``.
+
     :raises InvalidInput: an option is not valid. The message lists all problems.
     """
     errors: list[str] = []
@@ -174,6 +184,9 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
 
     In check mode, nothing is installed, and ``fetcher`` only checks whether the sources have the image.
 
+    The sources are tried in order, and the first image that has the desired digest and etcd version is tagged with the
+    desired name. A pull also installs the CA certificate that is configured for its registry.
+
     :raises ReleaseError: the engine is not installed, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
     :raises ServiceError: the engine does not answer.
@@ -213,7 +226,12 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
 
 
 def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> str:
-    """Load or pull the image from one source, verify it, and tag it with the desired name. Return the image ID."""
+    """Load or pull the image from one source, verify it, and tag it with the desired name. Return the image ID.
+
+    If a rejected image has arrived under the desired name, and that name was unused before, the name is removed again.
+
+    :raises _SourceFailed: the image cannot be fetched or tagged, or fails verification.
+    """
     name = str(desired.name)
     before = engine.image_id(name)
     image = _load(source, desired, engine) if isinstance(source, str) else _pull(source, desired, engine)
@@ -261,7 +279,10 @@ def _call_engine(desired: DesiredImage, engine: Engine, *words: str) -> tuple[in
 
 
 def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
-    """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image."""
+    """Load an archive in the format of ``docker save`` into the engine, and return the ID of its only image.
+
+    :raises _SourceFailed: the archive is missing, cannot be loaded, or does not contain exactly one image.
+    """
     if not os.path.isfile(path):
         raise _SourceFailed("does not exist")
     code, out, problem = _call_engine(desired, engine, "load", f"--input={path}")
@@ -275,7 +296,13 @@ def _load(path: str, desired: DesiredImage, engine: Engine) -> str:
 
 
 def _pull(source: ImageName, desired: DesiredImage, engine: Engine) -> str:
-    """Install the registry's CA certificate if one is configured, pull the image, and return the image ID."""
+    """Install the registry's CA certificate if one is configured, pull the image, and return the image ID.
+
+    The image is pulled by the desired digest, if there is a digest. Podman skips TLS verification for an insecure
+    registry.
+
+    :raises _SourceFailed: the pull fails or times out.
+    """
     source = _with_desired_digest(source, desired)
     registry = desired.registries.get(source.registry, RegistrySettings())
     if registry.ca:
@@ -301,7 +328,10 @@ def _pull_failure(problem: str, source: ImageName, registry: RegistrySettings, e
 
 
 def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
-    """Raise ``_SourceFailed`` unless the image has the desired digest and etcd version, where these are specified."""
+    """Raise ``_SourceFailed`` unless the image has the desired digest and etcd version, where these are specified.
+
+    The version is checked by running etcd in a temporary container.
+    """
     if desired.name.digest and desired.name.digest not in engine.digests(image):
         raise _SourceFailed(f"does not have the digest {desired.name.digest}")
     if not desired.version:
@@ -314,6 +344,7 @@ def _verify(image: str, desired: DesiredImage, engine: Engine) -> None:
 
 
 def _tag(image: str, name: ImageName, engine: Engine) -> None:
+    """Tag an image with ``name``, without its digest. Raise ``_SourceFailed`` if the engine reports an error."""
     code, out, problem = engine.call("tag", image, name.tagged)
     if code:
         raise _SourceFailed(f"cannot be tagged as {name.tagged} ({_extract_reason(problem or out)})")

@@ -113,6 +113,10 @@ def ensure(
 
     In check mode, only check that a source has the release.
 
+    The release comes from the cache or from the first source that passes verification, and replaces a different or
+    damaged release in ``dest``. Temporary directories of interrupted runs are removed, even if the release is already
+    installed. Check mode warns if the disk space may not be enough.
+
     :param service_user: if this user owns the parent of ``dest``, the parent is given to root.
     :raises ReleaseError: the disk is full, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
@@ -155,9 +159,16 @@ def ensure(
 
 
 def _make_trusted_parent(dest: str, service_user: str) -> None:
-    """Create the parent of ``dest``, where releases are unpacked and run, and make it writable by root only."""
+    """Create the parent of ``dest``, where releases are unpacked and run, and make it writable by root only.
+
+    The owner and mode are only changed if this process is root.
+
+    :raises Refused: a user other than ``service_user`` owns the parent, or another user can change a directory above
+        it.
+    """
 
     def protect() -> None:
+        """Reclaim the parent directory for root, if this process is root and another user can change the path."""
         if os.geteuid() == 0 and find_untrusted(lock_path(dest)):
             reclaim_directory(os.path.dirname(dest), service_user)
 
@@ -177,7 +188,10 @@ def describe_progress(desired: DesiredRelease) -> str:
 
 
 def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | None, previous: str) -> InstallResult:
-    """Write the manifest and move the staged release into place. A replaced release is renamed to ``previous``."""
+    """Write the manifest and move the staged release into place. A replaced release is renamed to ``previous``.
+
+    Return the result of the installation, with the attempts and warnings of ``staged``.
+    """
     source = staged.attempts[-1].source
     after = Release(str(desired.version), desired.arch, source, staged.checksum, staged.files)
     manifest = json.dumps(dataclasses.asdict(after), indent=2, sort_keys=True)
@@ -196,6 +210,7 @@ def _write_error(error: OSError, desired: DesiredRelease, parent: str) -> Releas
 
 
 def _is_desired(release: Release | None, desired: DesiredRelease) -> bool:
+    """Return whether a release exists and has the desired version and architecture."""
     return release is not None and release.version == str(desired.version) and release.arch == desired.arch
 
 

@@ -72,6 +72,7 @@ class SourceSearch:
     """A search that tries the cache and then the sources of a release in order."""
 
     def __init__(self, desired: DesiredRelease, *, fetcher: UrlFetcher, run: RunCommand, builder: Builder) -> None:
+        """Store the arguments, and derive the names of the release's archive and binaries. Nothing is fetched."""
         self._desired = desired
         self._fetcher = fetcher
         self._run = run
@@ -83,10 +84,18 @@ class SourceSearch:
     def stage(self, scratch: str) -> StagedRelease:
         """Fetch the release from the first source that passes verification, into the temporary directory ``scratch``.
 
+        The cache is tried first, and receives an archive that was downloaded or built.
+
         :raises ReleaseError: all sources failed.
+        :raises OnController: the next source is on the controller.
         """
 
         def fetch(get: _FetchFunction) -> tuple[str, dict[str, str], str]:
+            """Fetch and verify the binaries from one source, in a new directory below ``scratch``.
+
+            Return the directory of the binaries, their checksums by name, and the checksum of the archive. After a
+            ``ReleaseError``, the working directory is removed and the error is raised again.
+            """
             workdir = tempfile.mkdtemp(dir=scratch)
             try:
                 fetched = get(workdir)
@@ -104,6 +113,7 @@ class SourceSearch:
         Return the attempts, ending with that source.
 
         :raises ReleaseError: no source has the release.
+        :raises OnController: the next source is on the controller.
         """
         return self._try_sources(lambda get: get(""))[1]
 
@@ -113,7 +123,10 @@ class SourceSearch:
         return tuple(self._warnings)
 
     def _try_sources(self, use: t.Callable[[_FetchFunction], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
-        """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts."""
+        """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts.
+
+        :raises ReleaseError: ``use`` has raised this error for every source. The message lists the reasons.
+        """
         attempts: list[Attempt] = []
         for source, get in self._sources():
             try:
@@ -141,7 +154,12 @@ class SourceSearch:
                 yield without_credentials(source), functools.partial(self._from_url, source)
 
     def _from_cache(self, workdir: str) -> _Fetched:
-        """Verify a cached archive, downloaded or built, and unpack it into ``workdir`` unless that is empty."""
+        """Verify the release's archive in the cache, and unpack it into ``workdir`` unless that is an empty string.
+
+        A downloaded archive is tried first, and then a built archive if ``go`` is one of the sources.
+
+        :raises ReleaseError: the cache has no archive that passes verification.
+        """
         reasons: list[str] = []
         directories = [("kept", self._desired.cache)]
         if GO in self._desired.sources:
@@ -167,6 +185,11 @@ class SourceSearch:
         """Download, verify, unpack and cache the archive from ``source``, a mirror or the URL of the archive itself.
 
         If ``workdir`` is empty, only check that the archive and its checksum are available.
+
+        Add a warning if the checksum is not pinned.
+
+        :raises ReleaseError: the archive or its checksum is not available, or the archive fails verification.
+        :raises OnController: the source is on the controller.
         """
         name = f"{self._top}.tar.gz"
         if is_on_controller(source):
@@ -200,7 +223,12 @@ class SourceSearch:
             raise ReleaseError(f"{name} {error.message}") from error
 
     def _from_go(self, workdir: str) -> _Fetched:
-        """Build the release with Go, and store it as an archive in the cache if a cache is configured."""
+        """Build the release with Go, and store it as an archive in the cache if a cache is configured.
+
+        If ``workdir`` is an empty string, only check that the source code is available.
+
+        :raises ReleaseError: the build is not possible, or failed.
+        """
         built = self._builder(self._desired.version, self._desired.arch, workdir)
         if not (workdir and self._desired.cache):
             return _Fetched(built)
@@ -250,9 +278,10 @@ class SourceSearch:
         raise ReleaseError(f"{unknown} the source's {SUMS} does not contain it")
 
     def _move_binaries(self, fetched: _Fetched, staged: str) -> tuple[str, dict[str, str]]:
-        """Move the binaries to the new directory ``staged``.
+        """Move the binaries to the new directory ``staged``, make them executable, and verify their version.
 
-        Return that directory and their SHA-256 checksums by name.
+        Return that directory and the SHA-256 checksums of the binaries by name. Binaries for another architecture are
+        not run.
 
         :raises ReleaseError: a binary does not run on this machine, or reports a different version.
         """
@@ -283,7 +312,10 @@ class SourceSearch:
             raise ReleaseError(f"its {name} is not {self._desired.version}: it reports {lines[0]!r}")
 
     def _cache_archive(self, archive: str, checksum: str, directory: str) -> None:
-        """Store the archive in the cache, with the layout of a mirror. A failure is only a warning."""
+        """Store the archive in ``directory`` with the layout of a mirror, and add its checksum to ``SHA256SUMS``.
+
+        Do nothing if no cache is configured. A failure only adds a warning.
+        """
         if not self._desired.cache:
             return
         folder = os.path.join(directory, f"v{self._desired.version}")

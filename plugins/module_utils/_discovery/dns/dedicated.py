@@ -34,6 +34,9 @@ class Dedicated:
 
         Return the previous configuration, and the outcome for the service.
 
+        Check mode only reports the outcome. After a successful start, the saved copy of the previous configuration and
+        an obsolete file of upstream nameservers are removed.
+
         :param hosts: the entries that dnsmasq reads from the hosts file.
         :param accepted: is called before the service starts, once dnsmasq has accepted the configuration.
         :raises InvalidInput: dnsmasq is not installed.
@@ -60,7 +63,7 @@ class Dedicated:
                 write_or_remove(self._path, config)
 
         def restore() -> None:
-            """Restore the last working configuration."""
+            """Restore the last working configuration, and remove its saved copy."""
             write_or_remove(self._path, served)
             write_or_remove(self._previous, "")
 
@@ -73,7 +76,11 @@ class Dedicated:
         return previous, outcome
 
     def remove(self) -> tuple[str, Outcome]:
-        """Remove the configuration and the service. Return the previous configuration and the service's outcome."""
+        """Remove the configuration and the service. Return the previous configuration and the service's outcome.
+
+        The saved copy of the configuration and an obsolete file of upstream nameservers are removed too. Check mode
+        removes nothing.
+        """
         previous = read_text(self._path)
         if not self._world.dry:
             self._remove_upstream_file(read_text(self._previous) or previous)

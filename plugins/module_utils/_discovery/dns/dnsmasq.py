@@ -213,6 +213,7 @@ class Dnsmasq:
     """
 
     def __init__(self, run: RunCommand, service: str, port: int = 53, *, root: str = "/") -> None:
+        """Store the arguments, and create ``service``, the controller of the systemd service with that name."""
         self._run = run
         self._port = port
         self._root = root
@@ -230,13 +231,14 @@ class Dnsmasq:
         """Write ``text`` to the managed file of every dnsmasq that serves on this host, and restart it if necessary.
 
         Nothing is written if the role has installed the service (``own`` in the result), or if there is no dnsmasq
-        (``units`` is empty). An enabled dnsmasq that is down is started first.
+        (``units`` is empty). An enabled dnsmasq that is down is started first. Check mode only reports the result.
 
         :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
         :param accepted: is called before the restart, once dnsmasq has accepted the text.
         :raises Refused: dnsmasq rejects the text or does not start with it, in which case its configuration is
-            restored. Also raised if dnsmasq reads no configuration directory, or if there is no dnsmasq and another
-            process uses the port.
+            restored. Also raised if dnsmasq reads no configuration directory, if running members would lose their
+            records, or if there is no dnsmasq and the port or the service name is in use.
+        :raises ServiceError: an enabled dnsmasq that was down does not start.
         """
         if self._is_own():
             return Result(own=True)
@@ -263,6 +265,8 @@ class Dnsmasq:
     def remove(self, *, check_mode: bool = False) -> Result:
         """Remove the managed file, and restart each dnsmasq that has read it.
 
+        The file in ``/etc/dnsmasq.d`` is removed even if no dnsmasq is running. Check mode only reports the result.
+
         :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
         chosen = [
@@ -277,6 +281,7 @@ class Dnsmasq:
         """Return a controller for the systemd service ``unit`` that holds DNS queries during a restart."""
 
         def addresses() -> set[str]:
+            """Return the addresses on which the processes of ``unit`` currently listen on the DNS port."""
             return {address for holder in self._holders() if holder.unit == unit for address in holder.addresses}
 
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
@@ -290,7 +295,10 @@ class Dnsmasq:
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")
 
     def _servers(self, holders: t.Sequence[PortHolder]) -> list[Server]:
-        """Return the running dnsmasq processes that are the main process of a systemd service."""
+        """Return the running dnsmasq processes that are the main process of a systemd service.
+
+        Each result has the path of its managed file, and ``serves`` if the process is one of the ``holders``.
+        """
         servers = []
         for pid in _process.all_pids(root=self._proc):
             program = _executable(pid, self._proc)
@@ -365,7 +373,13 @@ class Dnsmasq:
     def _apply(
         self, text: str, servers: t.Sequence[Server], accepted: t.Callable[[], object], check_mode: bool
     ) -> Result:
-        """Give the managed file of each server the content ``text``, and restart the servers whose file changes."""
+        """Give the managed file of each server the content ``text``, and restart the servers whose file changes.
+
+        An empty ``text`` removes the file, and an interrupted change is repeated. Return the units and the last file
+        that changed. Check mode only reports the result.
+
+        :raises Refused: running members would lose their records, or a server rejects the file or does not start.
+        """
         units = tuple(server.unit for server in servers if server.unit)
         result = Result(units=units)
         for path in dict.fromkeys(server.path for server in servers):
@@ -383,6 +397,9 @@ class Dnsmasq:
 
     def _replace(self, path: str, text: str, readers: t.Sequence[Server], accepted: t.Callable[[], object]) -> None:
         """Replace the managed file, and restart the servers that read it. An empty ``text`` removes the file.
+
+        The new content is checked with ``dnsmasq --test``, and ``accepted`` is called before the restarts. The previous
+        content stays in a hidden file until all servers have restarted.
 
         :raises Refused: a server rejects the file or does not start. The previous content was restored.
         """
@@ -410,14 +427,20 @@ class Dnsmasq:
         os.unlink(kept)
 
     def _restart(self, server: Server) -> None:
-        """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again."""
+        """Restart a dnsmasq, and wait until its new process runs and, if it served DNS before, listens again.
+
+        :raises ServiceError: the service fails, or the wait times out.
+        """
         service = self._dns_service(server.unit)
         previous, since = service.observed().main_pid, time.time()
         service.restart()
         self._wait(service, since, previous, serves=server.serves)
 
     def _start(self) -> None:
-        """Start the service and wait for it. If a run was killed, restore the managed file's previous content first."""
+        """Start the service and wait for it. If a run was killed, restore the managed file's previous content first.
+
+        :raises ServiceError: the service fails, or the wait times out.
+        """
         path = self._default_path()
         if _is_pending(path):
             write_or_remove(path, read_text(_previous(path)))
@@ -571,7 +594,10 @@ def _is_pending(path: str) -> bool:
 
 
 def write_or_remove(path: str, text: str) -> None:
-    """Write the file, or remove it if ``text`` is empty."""
+    """Write a file atomically with mode 0644, or remove it if ``text`` is empty. Do nothing if it already matches.
+
+    :raises Refused: the file cannot be written or removed.
+    """
     if text == read_text(path):
         return
     with reporting_os_errors(path, "written" if text else "removed"):

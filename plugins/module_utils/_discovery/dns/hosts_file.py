@@ -32,6 +32,8 @@ def with_block(text: str, name: str, lines: str) -> str:
 def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -> tuple[str, str]:
     """Update the block ``name`` in a file, and keep every other byte. Return the content before and after.
 
+    Empty ``lines`` remove the block. Check mode writes nothing. In the result, invalid UTF-8 is replaced for display.
+
     :raises Refused: the file cannot be read or written.
     """
     before = _read(path)
@@ -44,7 +46,10 @@ def write_block(path: str, name: str, lines: str, *, check_mode: bool = False) -
 
 
 def _read(path: str) -> str:
-    """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing."""
+    """Return the content of a file, preserving invalid UTF-8 and line endings, or an empty string if it is missing.
+
+    :raises Refused: the file exists but cannot be read.
+    """
     options: dict[str, t.Any] = {"encoding": "utf-8", "errors": "surrogateescape", "newline": ""}
     with reporting_os_errors(path, "read"), contextlib.suppress(FileNotFoundError), open(path, **options) as file:
         return str(file.read())

@@ -59,6 +59,7 @@ class ObservedResolver:
 
     @property
     def label(self) -> str:
+        """The address for messages, followed by the port unless that is 53."""
         return self.address if self.port == 53 else f"{self.address} (port {self.port})"
 
 

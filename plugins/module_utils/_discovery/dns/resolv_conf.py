@@ -186,6 +186,7 @@ class ResolvConf:
         label: t.Callable[[str], object] = bool,
         root: str = "/",
     ) -> None:
+        """Store the arguments, and derive the paths of resolv.conf, its saved copy and the marker below ``root``."""
         self._run = run
         self._resolver = resolver
         self._system = system
@@ -233,6 +234,10 @@ class ResolvConf:
     ) -> Changed:
         """Write a resolv.conf with these nameservers, and roll back if the host then fails to resolve ``verify_names``.
 
+        The nameservers are queried first. The original file is saved, and the program that generates it is kept from
+        overwriting the new file. Return the content before and after, with warnings. Check mode sends no queries and
+        changes nothing.
+
         :param search: the search domains. ``None`` keeps the domains of the previous file.
         :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
         :param fallback: append the nameservers of the previous file.
@@ -258,6 +263,8 @@ class ResolvConf:
     def restore(self, *, check_mode: bool = False) -> Changed:
         """Restore the previous file, and let its owner write it again.
 
+        Return whether anything changed, and the content before and after. Check mode changes nothing.
+
         :raises Refused: the previous file is missing, or a file cannot be written.
         """
         with self._locked(check_mode):
@@ -279,6 +286,10 @@ class ResolvConf:
         """Save the previous file, keep its owner from overwriting it, write ``text``, and verify name resolution.
 
         Return warnings. If a step fails, roll back and raise the error.
+
+        The update is marked as unfinished meanwhile.
+
+        :raises NoResolution: the host cannot resolve ``verify_names`` with the new file.
         """
         warnings: list[str] = []
         self._mark_unfinished(state)
@@ -308,7 +319,10 @@ class ResolvConf:
         return warnings
 
     def _restore(self, state: State, overrides: t.Sequence[Override]) -> None:
-        """Restore the previous file and remove the overrides, while the update is marked as unfinished."""
+        """Restore the previous file and remove the overrides, while the update is marked as unfinished.
+
+        :raises Refused: a file cannot be changed. The marker then stays, unless it is new and resolv.conf is unchanged.
+        """
         self._mark_unfinished(state)
         try:
             if state.managed or state.unfinished:
@@ -323,6 +337,9 @@ class ResolvConf:
 
     def _roll_back(self, state: State, reason: str) -> None:
         """Restore the state before this run, or before the killed run that this run has continued.
+
+        Write the last verified managed file if there is such a file. Otherwise restore the original file and remove the
+        overrides. Then remove the marker of the unfinished update.
 
         :param reason: why the update has failed, for the error message.
         :raises QuorumError: the rollback has failed. The next run will try again.
@@ -362,7 +379,10 @@ class ResolvConf:
                 write_atomically(self._previous, NO_PREVIOUS, 0o644)
 
     def _restore_previous(self) -> None:
-        """Restore the previous file, unless another program has replaced the managed file. Remove the saved copy."""
+        """Restore the previous file, unless another program has replaced the managed file. Remove the saved copy.
+
+        If the host had no resolv.conf before, the managed file is removed.
+        """
         if self._is_managed():
             with reporting_os_errors(PATH, "restored"):
                 if _was_missing(read_text(self._previous)):

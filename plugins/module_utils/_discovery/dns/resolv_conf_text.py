@@ -35,7 +35,10 @@ def is_managed(text: str) -> bool:
 
 
 def parse(text: str) -> Content:
-    """Parse a resolv.conf. The last ``search`` or ``domain`` applies, as in the C library."""
+    """Parse a resolv.conf. The last ``search`` or ``domain`` applies, as in the C library.
+
+    Comments are ignored, and repeated nameservers and options are kept only once.
+    """
     nameservers: list[str] = []
     search: tuple[str, ...] = ()
     options: list[str] = []
@@ -122,7 +125,14 @@ def desired_text(
     *,
     fallback: bool,
 ) -> str:
-    """Return the content of the managed resolv.conf. See :meth:`ResolvConf.manage` for the parameters."""
+    """Return the content of the managed resolv.conf with these nameservers.
+
+    If the file replaces systemd-resolved's stub, a comment records the nameservers behind the stub.
+
+    :param search: the search domains. ``None`` keeps the domains of the original file.
+    :param options: the resolver options. ``None`` keeps the options of the original file, except ``trust-ad``.
+    :param fallback: append the original file's nameservers on other hosts.
+    """
     content = Content(
         tuple(dict.fromkeys([*nameservers, *(state.upstream if fallback else ())])),
         state.previous.search if search is None else tuple(search),

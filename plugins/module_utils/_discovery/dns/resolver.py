@@ -117,7 +117,12 @@ class Resolver:
             raise DnsProblem(error.strerror or str(error), answered=False) from None
 
     def _ask(self, name: str, kind: str, timeout: float) -> Answer:
-        """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``."""
+        """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``.
+
+        The answer has no rows if the name or its records do not exist.
+
+        :raises DnsProblem: the response has an error code other than NXDOMAIN.
+        """
         question = dns.message.make_query(name, kind)
         message = self._exchange(question, timeout)
         code = message.rcode()
@@ -142,7 +147,10 @@ class Resolver:
         return Answer(aliases=tuple(aliases))
 
     def _exchange(self, question: dns.message.Message, timeout: float) -> dns.message.Message:
-        """Send a query over UDP every second until there is a response. Repeat it over TCP if that is truncated."""
+        """Send a query over UDP every second until there is a response. Repeat it over TCP if that is truncated.
+
+        :raises dns.exception.Timeout: there is no response within ``timeout`` seconds.
+        """
         deadline = time.monotonic() + timeout
         with self._socket() as sock:
             while True:
@@ -176,6 +184,9 @@ def _exchange_packets(question: dns.message.Message, sock: socket.socket, timeou
     """Send one query over a connected UDP socket, and return the response.
 
     This replaces ``dns.query.udp``, which cannot use a connected socket before dnspython 2.0.
+
+    :raises socket.timeout: there is no response within ``timeout`` seconds.
+    :raises dns.query.BadResponse: the response does not belong to the query.
     """
     sock.settimeout(timeout)
     sock.send(question.to_wire())
@@ -217,6 +228,9 @@ def observe(
 
     Return the records of the first resolver that answered every query, and how the other resolvers differ.
 
+    If no resolver answered every query, the records come from the first resolver that answered at all. Failed queries
+    are reported for each resolver, and raise no error.
+
     :param system: resolves names through the C library (see ``system_addresses``). ``None`` skips these lookups.
     :param in_order: the resolvers come from this machine's resolv.conf, so each is a fallback for the earlier ones.
     """
@@ -244,6 +258,7 @@ class _View:
     """The records from one resolver."""
 
     def __init__(self, questions: Resolver, timeout: float) -> None:
+        """Create an empty view, and start the ``timeout`` that all of its queries share."""
         self._questions = questions
         self._timeout = timeout
         self._limit = time.monotonic() + timeout
@@ -258,7 +273,10 @@ class _View:
         return ObservedResolver(self._questions.address, self._questions.port, self.answered, self.problem)
 
     def take(self, domain: str, service_name: str) -> _View:
-        """Query etcd's SRV records and the addresses of their targets, store them, and return ``self``."""
+        """Query etcd's SRV records and the addresses of their targets, store them, and return ``self``.
+
+        A failed query sets ``problem`` instead of raising an error.
+        """
         for kind in ("server", "client"):
             for service in services(kind, service_name).values():
                 answer = self._ask(f"_{service}._tcp.{domain}.", "SRV")

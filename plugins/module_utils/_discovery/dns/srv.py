@@ -30,6 +30,7 @@ class ResolvedRecord:
 
     @property
     def url(self) -> str:
+        """The URL that etcd derives from the record, ``SCHEME://TARGET:PORT``."""
         return f"{self.scheme}://{self.record.target}:{self.record.port}"
 
     @property
@@ -83,6 +84,13 @@ class Verdict:
     def __init__(
         self, observed: ObservedDomain, expected: t.Sequence[Expected] = (), own: AdvertisedHost | None = None
     ) -> None:
+        """Check the observed resolvers, records and addresses, and store the results in the attributes.
+
+        The records are compared with the ``expected`` members, if any. With ``own``, also check that this host's member
+        would find its own record, whose URL becomes ``own_peer_url``.
+
+        :raises InvalidInput: the URL in ``own`` is not a valid peer URL.
+        """
         self._observed = observed
         self._hosts = {host.name.lower(): host for host in observed.hosts}
         self.servers = self._records_of_kind("server")
@@ -123,7 +131,10 @@ class Verdict:
         return f"_{service}._tcp.{self._observed.domain}"
 
     def _check_resolvers(self) -> None:
-        """Record problems and notes for resolvers that are missing, do not answer, or have different records."""
+        """Record a problem if there is no resolver or no resolver answers, and a note for each resolver that failed.
+
+        Different records are a problem, or only a note if the resolvers are fallbacks for each other.
+        """
         resolvers = self._observed.resolvers
         if not resolvers:
             self.problems.append("There is no resolver in /etc/resolv.conf.")
@@ -143,7 +154,11 @@ class Verdict:
             self.problems.extend(self._observed.differences)
 
     def _check_records(self, expected: t.Sequence[Expected]) -> None:
-        """Record problems if server records are missing, mix http and https, or differ from the expected members."""
+        """Record problems if server records are missing, mix http and https, or differ from the expected members.
+
+        Client records are also compared, for the members that have a client port. Nothing is checked if no resolver has
+        answered.
+        """
         if not any(resolver.answered for resolver in self._observed.resolvers):
             return
         if not self.servers:
@@ -169,6 +184,9 @@ class Verdict:
         """Match records with the expected members, and record each missing, wrong or surplus record as a problem.
 
         ``expected`` has each member with its scheme and port. Several members may share a host.
+
+        A server record whose host name differs only in case is also a problem. The lists ``missing``, ``surplus``,
+        ``wrong_port`` and ``wrong_scheme`` are filled too.
         """
         if not expected:
             return
@@ -213,7 +231,10 @@ class Verdict:
         )
 
     def _record_mismatch(self, peer: Expected, scheme: str, port: int, resolved: ResolvedRecord) -> None:
-        """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies."""
+        """Record a problem for the wrong port and for the wrong scheme of a member's record, whichever applies.
+
+        The record's URL is also added to ``wrong_port`` or ``wrong_scheme``.
+        """
         name = self._name(resolved.record.service)
         if resolved.record.port != port:
             self.wrong_port.append(resolved.url)
@@ -225,7 +246,11 @@ class Verdict:
             )
 
     def _check_hosts(self, expected: t.Sequence[Expected], own_host: str) -> None:
-        """Record problems for targets that do not resolve, have unexpected addresses, or share an address and port."""
+        """Record problems for targets that do not resolve, have unexpected addresses, or share an address and port.
+
+        The lists ``unresolved`` and ``wrong_addresses`` are filled too, and notes are added for unusual targets. If
+        ``own_host`` resolves to loopback on this host, its addresses in DNS are compared instead.
+        """
         targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))
         for target in targets:
             self._addresses(self._host(target))
@@ -253,7 +278,7 @@ class Verdict:
                 )
 
     def _addresses(self, host: ResolvedHost) -> None:
-        """Record a problem if a target has no address.
+        """Record a problem if a target has no address, and add the target to ``unresolved``.
 
         Add notes if it resolves differently on this host than in DNS, is an alias, or has several addresses.
         """

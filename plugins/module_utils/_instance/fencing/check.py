@@ -42,6 +42,9 @@ def check(
     In the result, ``stop`` is the reason why the member must not run, and ``doubt`` is the reason why a stopped member
     should stay down for now. Both are empty if the member may run.
 
+    The result also has the fencing record, any problems, the IDs of related clusters, and the peers that have quorum in
+    such a cluster. If the member's data or TLS files are unreadable, the member may run, and the error is a problem.
+
     :param on_host: converts a path of the server to a path on this host.
     :param seconds: how long to wait for an answer.
     """
@@ -88,7 +91,10 @@ def _read_membership(data_dir: str, wal_dir: str, observed: ObservedFence) -> tu
 
 
 def _read_members(data_dir: str) -> dict[str, dict[str, t.Any]]:
-    """Read the member list from the database. A read can fail while the server is writing to the file."""
+    """Read the member list from the database, by member ID.
+
+    A read can fail while the server is writing to the file, so an error is raised only after three attempts.
+    """
     for _attempt in range(_READ_ATTEMPTS - 1):
         try:
             return read_members(data_dir)

@@ -64,7 +64,7 @@ def _ask_all(ask: t.Callable[[Answer], Answer], answers: t.Sequence[Answer], sec
 
 
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
-    """Ask a peer for its cluster ID and member list, and return ``answer`` updated with the result.
+    """Return ``answer`` updated with the peer's cluster ID, and with whether that cluster has ever served clients.
 
     A failure is recorded in the answer. The answer is unchanged if the peer cannot be reached.
     """
@@ -113,7 +113,10 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
 
 
 def _diagnose(url: str, seconds: float) -> str:
-    """Return why a peer has closed the connection, or an empty string if no server is behind the port.
+    """Try a TLS handshake with a peer that has closed the connection, and return the cause of the rejection.
+
+    The cause is that the peer uses no TLS, requires TLS, or rejects this member's certificate. The result is an empty
+    string if no server seems to be behind the port.
 
     A server that is shutting down also closes connections, and so does a container engine's proxy without its
     container. Unlike a server that rejects the member, neither takes part in a TLS handshake.

@@ -84,6 +84,7 @@ def _permits(status: os.stat_result, reader: Reader, needed: int) -> bool:
 
 
 def _has_acl(path: str) -> bool:
+    """Return whether a path has a POSIX access ACL. Return false if its attributes cannot be read."""
     try:
         return _ACL_ATTRIBUTE in os.listxattr(path)
     except OSError:
@@ -159,6 +160,8 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
 
     A file that the server cannot read is a ``problem``, and any other deviation is ``unsafe``. The key's group is only
     reported: the controller, which has the variables, checks whether it is the server's group.
+
+    A certificate that already has a problem is returned unchanged. Without a ``reader``, only the key's group is added.
     """
     if certificate.problem:
         return certificate
@@ -176,7 +179,10 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
 
 
 def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, reader: Reader) -> str:
-    """Return how these files or their directory differ from what the collection sets up, or an empty string."""
+    """Return how these files or their directory differ from what the collection sets up, or an empty string.
+
+    The first difference is returned: a directory that another user can change, a wrong owner, or a wrong mode.
+    """
     is_root = os.geteuid() == 0
     key_mode = 0o640 if is_root and reader.uid != 0 else 0o600
     for path, status in statuses.items():
@@ -194,6 +200,8 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
     """Read a certificate file, and check its format and that it matches ``key``, unless ``key`` is empty.
 
     ``settings`` are the names of the settings that refer to the file. The content of an overlong file is left out.
+
+    Private keys are removed from the content. A failure is returned in the ``problem`` field.
     """
     longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:
@@ -207,7 +215,10 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
 
 
 def _read_regular(path: str, length: int) -> str:
-    """Return up to ``length`` characters of a regular file. Reject a named pipe without blocking."""
+    """Return up to ``length`` characters of a regular file.
+
+    :raises OSError: the file cannot be read or is not regular. A named pipe does not block the call.
+    """
     with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), encoding="utf-8", errors="replace") as file:
         if not stat.S_ISREG(os.fstat(file.fileno()).st_mode):
             raise OSError(errno.EINVAL, "it is not a regular file")

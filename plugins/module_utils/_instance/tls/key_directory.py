@@ -49,6 +49,7 @@ class KeyDirectory:
     def __init__(
         self, path: str, owner: Owner, run: RunCommand, *, group_reads: bool = False, dry: bool = False
     ) -> None:
+        """Store the arguments, and choose the mode of the keys: 0640 with ``group_reads``, and 0600 otherwise."""
         self._path = path
         self._owner = owner
         self._run = run
@@ -196,6 +197,9 @@ class KeyDirectory:
         """Yield a path to ``directory`` that no other user can redirect.
 
         Without root privileges, yield it unchanged.
+
+        :param create: create the directory and its missing parents.
+        :raises Refused: the path contains an unsafe link.
         """
         if self._owner.unprivileged:
             if create:
@@ -216,6 +220,8 @@ class KeyDirectory:
         """Yield a path to the file ``name`` whose directory no other user can redirect.
 
         An error of the operating system in the block becomes ``Refused``, with the message "... cannot be ``done``".
+
+        :param create: create the file's directory if it is missing.
         """
         directory, file_name = os.path.split(self._file(name))
         with reporting_os_errors(self._file(name), done), self._pinned(directory, create=create) as reached:
@@ -244,7 +250,13 @@ class KeyDirectory:
         )
 
     def _create_key(self, path: str) -> None:
-        """Generate a private key with openssl, or else with ssh-keygen, and move it to ``path`` atomically."""
+        """Generate an ECDSA P-256 key with openssl, or else with ssh-keygen, and move it to ``path`` atomically.
+
+        The key is verified, and has its final owner and mode before it appears.
+
+        :raises ServiceError: the command fails, or the key is unusable.
+        :raises Refused: neither command is installed.
+        """
         private = f"{path}.new"  # a directory in which no other user can place a link
         shutil.rmtree(private, ignore_errors=True)
         os.mkdir(private, 0o700)
@@ -267,7 +279,12 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def _pinned_private(self, directory: str) -> t.Iterator[str]:
-        """Yield a path to a directory that was just created, after verifying that nobody has replaced it."""
+        """Yield a path to a directory that was just created, after verifying that nobody has replaced it.
+
+        Without root privileges, yield the path unchanged.
+
+        :raises OSError: the directory is not empty, not private, or not owned by this user.
+        """
         if self._owner.unprivileged:
             yield directory
             return
@@ -281,7 +298,10 @@ class KeyDirectory:
             os.close(descriptor)
 
     def _public_key(self, path: str) -> str:
-        """Return the public key of the private key at ``path``, in PEM format."""
+        """Return the public key of the private key at ``path`` in PEM format, from openssl or else ssh-keygen.
+
+        :raises ServiceError: the command fails.
+        """
         if self._openssl:
             return self._call([self._openssl, "pkey", "-in", path, "-pubout"])
         return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
@@ -325,10 +345,15 @@ class KeyDirectory:
 
     @property
     def _openssl(self) -> str:
+        """The path of ``openssl``, or an empty string if it is not installed."""
         return find_executable("openssl")
 
     @property
     def _ssh_keygen(self) -> str:
+        """The path of ``ssh-keygen``, the fallback for ``openssl``.
+
+        :raises Refused: ``ssh-keygen`` is not installed.
+        """
         program = find_executable("ssh-keygen")
         if not program:
             raise Refused(
@@ -350,12 +375,16 @@ class KeyDirectory:
         return out
 
     def _file(self, name: str) -> str:
+        """Return the path of the file ``name`` in the directory."""
         return os.path.join(self._path, name)
 
 
 @contextlib.contextmanager
 def _open_regular(path: str) -> t.Iterator[t.BinaryIO]:
-    """Open a regular file for reading, without following a link or waiting for a named pipe."""
+    """Open a regular file for reading, without following a link or waiting for a named pipe.
+
+    :raises OSError: the file cannot be opened, or is not a regular file.
+    """
     with open(path, "rb", opener=open_nofollow) as stream:
         if not stat.S_ISREG(os.fstat(stream.fileno()).st_mode):
             raise OSError(errno.EINVAL, "it is not a regular file")
@@ -363,4 +392,5 @@ def _open_regular(path: str) -> t.Iterator[t.BinaryIO]:
 
 
 def _has_content(path: str) -> bool:
+    """Return whether a file exists and is not empty."""
     return os.path.exists(path) and os.path.getsize(path) > 0

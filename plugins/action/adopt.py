@@ -64,7 +64,14 @@ class ActionModule(Action):
     BYPASS_HOST_LOOP = True
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Group the observed servers into clusters, write their inventory file, and print a summary."""
+        """Group the observed servers into clusters, write their inventory file, and print a summary.
+
+        The file is the option ``path``, or ``inventory.yml`` next to the current inventory. Check mode writes nothing,
+        and prints a new inventory instead of the summary. The result has the file's ``path`` and its content in
+        ``inventory``.
+
+        :raises PlanRefused: the servers cannot be described, or the file has different content or cannot be written.
+        """
         directory = str(variables.get("inventory_dir"))
         is_list = not os.path.isabs(directory)  # for a host list, inventory_dir is the string "None"
         directory = os.getcwd() if is_list else directory
@@ -104,7 +111,10 @@ class ActionModule(Action):
         return servers, absent
 
     def _variables_of_files(self, directory: str) -> dict[str, t.Any]:
-        """Return the variables that ``group_vars`` in ``directory`` sets for ``all`` and the etcd group."""
+        """Return the variables that ``group_vars`` in ``directory`` sets for ``all`` and the etcd group.
+
+        Files that cannot be loaded, such as encrypted files without a vault password, are skipped.
+        """
         variables: dict[str, t.Any] = {}
         for group in ("all", GROUP):
             for file in self._loader.find_vars_files(os.path.join(directory, "group_vars"), group):
@@ -116,7 +126,7 @@ class ActionModule(Action):
     def _write(self, path: str, text: str, refusals: Refusals) -> bool:
         """Write the inventory unless an equivalent file exists, and return whether that is a change.
 
-        Nothing is written in check mode.
+        Nothing is written in check mode. With ``--diff``, the differences from an existing file are printed.
 
         :raises PlanRefused: the file exists with different content, or cannot be written.
         """

@@ -28,6 +28,7 @@ class ActionModule(Action):
         """Render the files of the schedule, and run the module ``backup_schedule`` with them.
 
         A playbook passes the documented options. The role passes a prepared ``schedule``, and the secrets separately.
+        Without ``every``, the module runs without files, and removes the schedule.
 
         :raises InvalidInput: an option is invalid or missing.
         """
@@ -54,7 +55,11 @@ class ActionModule(Action):
 
 
 def build_schedule(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Build the input of ``backup.schedule`` from the module's validated options."""
+    """Build the input of ``backup.render_schedule_files`` from the module's validated options.
+
+    ``environment`` has the restic settings and the login. ``server`` describes an unmanaged server, and is empty
+    without ``data_dir``.
+    """
     schedule_options = {name: options[name] for name in ("cluster", "every", "log_every", "keep")}
     server = {}
     if options["data_dir"]:

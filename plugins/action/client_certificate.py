@@ -54,7 +54,9 @@ class ActionModule(Action):
     ) -> dict[str, t.Any]:
         """Create the key if it is missing, install a new certificate and CA file if needed, and return the result.
 
-        If a certificate that is still usable cannot be renewed, the result only has a warning.
+        The controller signs the certificate with the CA for clients. The result has the ``reason`` for a new
+        certificate, when the certificate ``expires``, and a ``diff``. If a certificate that is still usable cannot be
+        renewed, it is kept with a warning. If the host's files cannot be read, the module's failed result is returned.
 
         :raises InvalidInput: an option is invalid, or a required certificate cannot be signed.
         """
@@ -136,6 +138,9 @@ def replacement_reason(
     renews: bool = True,
 ) -> str:
     """Return why the application needs a new certificate, or an empty string if it does not.
+
+    In addition to the reasons of ``certificates.replacement_reason``, which checks the names, the CA and the lifetime,
+    the certificate may not fit the key, or may be for another user.
 
     :param text: the current PEM certificate, or ``None`` if the file does not exist.
     :param public_key: the public half of the application's key, or ``None`` if there is no key.

@@ -21,7 +21,11 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Return the reading host for each host or, with the option ``history``, print this host's changes."""
+        """Return each host's reading host in ``readers`` or, with the option ``history``, print this host's changes.
+
+        Each change is shown with the median of the times that the cluster's hosts have recorded. The result then has
+        the table without values in ``msg``, and the ``changes`` unless the option ``values`` is set.
+        """
         hosts = list(map(str, variables["ansible_play_hosts"]))
 
         def results(name: str, field: str) -> dict[str, t.Any]:
@@ -40,6 +44,7 @@ class ActionModule(Action):
         restore = command("quorum.etcd.restore", variables, own if len(own) < len(hosts) else ())
 
         def text(*, values: bool) -> str:
+            """Format the cluster's changes as a table, with or without the values of the keys."""
             source = f", from the WAL archive on {reader}"
             table = format_history(found, options["keys"], restore, values=values, source=source)
             return f"cluster {options['cluster']}: {table}"

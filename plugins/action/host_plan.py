@@ -16,5 +16,9 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Return this host's part of the registered ``plans``, which is a failed result if its cluster was refused.
+
+        ``rescued`` is a digest of the host's last rescued failure, or an empty string.
+        """
         part = variables[arguments["plans"]]["hosts"][variables["inventory_hostname"]]
         return {"changed": False, **part, "rescued": rescued_failure(variables)}

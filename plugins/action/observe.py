@@ -69,7 +69,12 @@ class ActionModule(ValidatingAction):
     def act(self, options: Result, variables: Result) -> Result:
         """Validate the variables, observe the host, and return the observation with the host's evaluated ``spec``.
 
-        An ``earlier`` observation is reused if it is still up to date.
+        The result also has the member's current ``version`` and default ``address``. If the validation or the module
+        fails, its failed result is returned.
+
+        An ``earlier`` observation is reused if it is still up to date. ``validated`` skips the validation.
+        ``for_status`` also verifies the backup and measures performance, and only validates and evaluates the variables
+        that a status needs.
 
         :raises InvalidInput: the option ``spec`` refers to an undefined variable.
         """
@@ -118,7 +123,11 @@ class ActionModule(ValidatingAction):
         return {**result, **observed, **({"warnings": warned} if warned else {})}
 
     def _default_address(self, server: ObservedHost, known: t.Mapping[str, t.Any]) -> str:
-        """Return the address of the host's member if ``etcd_address`` is not set."""
+        """Return the address of the host's member if ``etcd_address`` is not set.
+
+        If the host has several addresses, the name at which Ansible reaches the host may be resolved to choose between
+        them.
+        """
         names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
         by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names
         # A generator: names are only looked up for hosts whose members have no address yet.
@@ -153,7 +162,10 @@ def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
 
 
 def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]) -> Result:
-    """Return the module's options with the backup timer's digest, and without passwords if no user is set."""
+    """Return the module's options without passwords if no etcd user is set, and with the backup timer's digest.
+
+    The digest is only added if backups are scheduled. It covers the timer's files, including their secrets.
+    """
     options = dict(options)
     login = {name: options.pop(name, None) for name in ("password", "new_password")}
     options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
@@ -176,6 +188,7 @@ def _evaluate_spec(
     follows = False
 
     def unset_version(evaluated: t.Mapping[str, t.Any]) -> str:
+        """Return the running version, or else the newest, and record in ``follows`` whether it is provisional."""
         nonlocal follows
         follows = not running_version or bool(evaluated.get("replace"))
         return running_version or NEWEST

@@ -45,7 +45,11 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Return each host's plan or refusal in ``hosts``, and the task files to include in ``tasks``."""
+        """Plan all clusters, print the plans, and return each host's plan or refusal in ``hosts``.
+
+        ``tasks`` lists the task files to include, and ``number`` counts the earlier calls that this call continues. A
+        ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
+        """
         continues = arguments["again"] or arguments["client_installed"]
         result = {"changed": False, "number": variables[arguments["plans"]]["number"] + 1 if continues else 0}
         try:
@@ -58,7 +62,11 @@ class ActionModule(Action):
         """Plan each cluster, print the plans, and return the action's result.
 
         If a host lacks the gRPC client library, the result only asks the role to install the library. An error in one
-        cluster becomes a refusal for that cluster's hosts.
+        cluster becomes a refusal for that cluster's hosts. With ``again``, only the clusters that were observed again
+        are planned.
+
+        Outside check mode, this also moves legacy TLS and backup directories out of the inventory, and writes
+        ``.gitignore`` next to earlier snapshot copies.
 
         :raises QuorumError: an error prevents planning for all clusters.
         """
@@ -119,6 +127,7 @@ class ActionModule(Action):
             return {**fields, "version": version}
 
         def open_directory(host: str, path: str) -> Directory:
+            """Open the CA directory at ``path`` with the variables of a host."""
             return open_ca_directory(self._loader, self._templar, variables_of(host), path)
 
         hosts = play_hosts(arguments["hosts"], variables, variables_of)

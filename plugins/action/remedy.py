@@ -44,9 +44,11 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, options: Result, _variables: Result) -> Result:
-        """Run the playbooks for the alerts, and fail with the notices if a cluster needs an operator.
+        """Run the playbooks for the alerts, and return a failed result with the notices if a cluster needs an operator.
 
         If ``alertmanager`` is set, the notices are also sent there, and the notices of repaired clusters are resolved.
+        A failure to send them is only a warning. With ``check``, the playbooks run in check mode, and no notice is
+        resolved.
         """
         inventory = Inventory(options["inventory"], self._loader)
         due = remedies(parse_alerts(options["alerts"]))
@@ -87,9 +89,11 @@ def parse_timestamp(text: str) -> float:
 def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
     """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
 
-    A remedy is skipped if it has already run since the alerts were ``received``. A cluster has a notice if its remedy
-    must not run or has failed, and no further remedy runs for that cluster.
+    A remedy is skipped if it has succeeded since the alerts were ``received``. It must not run if its alerts need an
+    operator, if it has run too often, or if the cluster's status, which is queried first, shows a lost quorum or a
+    split. A cluster has a notice if its remedy must not run or has failed, and no further remedy runs for that cluster.
 
+    :param check: whether to run the playbooks in check mode, without recording the attempts.
     :raises OSError: an attempt cannot be recorded.
     """
     notices: dict[str, str] = {}
@@ -110,7 +114,7 @@ def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float,
 
 
 def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, check: bool) -> str:
-    """Run the remedy's playbook, and return why it failed, or an empty string on success.
+    """Print and run the remedy's command, and return why it failed, or an empty string on success.
 
     The attempt and its outcome are recorded. With ``check``, the playbook runs in check mode and nothing is recorded.
 
@@ -127,9 +131,9 @@ def run_remedy(inventory: Inventory, remedy: Remedy, command: list[str], *, chec
 
 
 def send(alertmanager: str, notices: t.Mapping[str, str]) -> None:
-    """Send each cluster's notice to Alertmanager as the alert ``etcdNeedsPerson``.
+    """Send each cluster's notice to Alertmanager as the critical alert ``etcdNeedsPerson``.
 
-    An empty notice resolves the cluster's alert.
+    The alert expires after ``NOTICE_LIFETIME``. An empty notice resolves the cluster's alert.
 
     :raises OSError: Alertmanager did not accept the alerts.
     """

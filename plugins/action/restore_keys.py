@@ -13,4 +13,5 @@ class ActionModule(Action):
     """An action that passes the point in time to the module as seconds since the epoch."""
 
     def act(self, options: Result, variables: Result) -> Result:
+        """Run the module ``restore_keys`` with ``moment`` converted to seconds since the epoch."""
         return self.call("restore_keys", with_epoch(options), variables)

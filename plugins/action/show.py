@@ -16,5 +16,6 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, arguments: Result, _variables: Result) -> Result:
+        """Print the option ``text``, and return it as ``msg`` in an unchanged result."""
         show(arguments["text"])
         return {"changed": False, "msg": arguments["text"]}

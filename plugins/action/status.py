@@ -29,6 +29,11 @@ class ActionModule(Action):
     BYPASS_HOST_LOOP = True
 
     def act(self, arguments: Result, variables: Result) -> Result:
+        """Print a status table for each cluster, and return the tables in ``msg`` and their data in ``clusters``.
+
+        The status ``file`` is not written here. But if Ansible would parse that path as an inventory, the result has a
+        warning, or a legacy path is moved out of the inventory.
+        """
         variables_of = variables_in(self._task, self._templar, variables["hostvars"])
         clusters = statuses([str(host) for host in arguments["hosts"]], variables, variables_of)
         text = "\n\n".join(table(cluster, time.time()) for cluster in clusters)

@@ -128,7 +128,7 @@ class CallbackModule(CallbackBase):
             self._mixed = find_mixed_clusters(outcome.result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
-        """Write the outcome file."""
+        """Write the run's summary, the mixed clusters and the current time to the outcome file, atomically as JSON."""
         content = summary(stats, self._failures, check_mode=bool(command_line_option("check")))
         content.update(mixed=self._mixed, time=time.time())
         write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

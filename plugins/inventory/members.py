@@ -94,8 +94,12 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         return bool(super().verify_file(path)) and path.endswith(("etcd_members.yml", "etcd_members.yaml"))
 
     def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
-        """Add the members to the inventory.
+        """Read the configuration file at ``path``, and add the cluster's members to the inventory.
 
+        With the option ``cache``, the member list is taken from the inventory cache if possible, and is stored there
+        after a query.
+
+        :param cache: false to query the cluster even if the list is cached.
         :raises AnsibleParserError: no endpoint returns the list.
         """
         super().parse(inventory, loader, path, cache)
@@ -149,7 +153,11 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         ]
 
     def _add(self, member: t.Mapping[str, t.Any]) -> None:
-        """Add a member to the inventory as a host, with its groups and variables."""
+        """Add a member as a host to the configured group and to the group of its role.
+
+        Sets ``ansible_host`` to the host in its first peer URL, and ``etcd_member_id``, ``etcd_member_client_urls`` and
+        ``etcd_member_peer_urls``.
+        """
         inventory: t.Any = self.inventory
         name, group = member["name"], self.get_option("group")
         groups = {"leader": "etcd_leader", "follower": "etcd_followers", "learner": "etcd_learners"}

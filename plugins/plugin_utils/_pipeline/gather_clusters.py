@@ -45,8 +45,12 @@ def gather_cluster(
 ) -> Cluster:
     """Return the ``Cluster`` with this name: its observed and absent hosts, their specs, and the errors in the specs.
 
+    The specs have their standby roles, and common directories on the controller.
+
     :param hosts: the hosts of all clusters.
     :param errors: conflicts between this cluster and other clusters.
+    :param operation: only ``converge`` has specs for the intermediate steps of an upgrade. Only a restore or a
+        switchover may choose another primary data center.
     :param rounds: how many plans this run has made for the cluster before.
     :raises Refused: a host of the cluster has failed in an earlier task.
     """
@@ -88,6 +92,10 @@ def build_specs(
     errors: dict[ValidationError, None] = {}
 
     def spec_of(host: PlayHost, version: str) -> MemberSpec | None:
+        """Return a host's spec for an etcd version, or ``None`` if the variables are invalid, and record the errors.
+
+        The variables are only evaluated again if the version or the default address differs from the first evaluation.
+        """
         known = host.known
         address = joining_address(observed[known.host], observed.values()) or host.address
         if (version, address) == (str((host.spec or {}).get("version")), host.address):
@@ -161,7 +169,10 @@ def read_spec(host: PlayHost) -> MemberSpec | None:
 
 
 def find_cluster_conflicts(hosts: t.Sequence[PlayHost]) -> dict[str, list[ValidationError]]:
-    """Return the conflicts between clusters, such as a shared port, by the name of each affected cluster."""
+    """Return the conflicts between clusters, by the name of each affected cluster.
+
+    Examples are a shared port, and one running cluster whose hosts have different cluster names.
+    """
     errors: dict[str, list[ValidationError]] = {}
     for found in (check_clusters(list(filter(None, map(read_spec, hosts)))), find_divided_clusters(hosts)):
         for cluster, problems in found.items():

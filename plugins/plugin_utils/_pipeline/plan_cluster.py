@@ -105,11 +105,13 @@ class ClusterPlan(t.NamedTuple):
 
 
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
-    """Plan the run's operation for the cluster with this name.
+    """Gather and validate the named cluster, plan the run's operation, and return the text and each host's part.
 
-    Outside check mode, planning may write the cluster's CAs and other files on the controller.
+    For a restore or a failover, the source is found first. Outside check mode, planning may write the cluster's CAs and
+    other files on the controller.
 
-    :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
+    :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster, except
+        after a failover, where they only return a note.
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
     if rounds and run.operation == FAILOVER:  # the lost hosts may be unreachable, so a later run handles them
@@ -155,7 +157,13 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
 
 
 def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
-    """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation."""
+    """Plan an operation that uses the servers with their current settings, such as a backup or a defragmentation.
+
+    Outside check mode, a backup also claims the cluster's directory for snapshot copies on the controller, and moves
+    earlier copies there. The plan of a usage report has no text.
+
+    :raises QuorumError: the variables are invalid, or the plan is refused.
+    """
     raise_if_invalid(cluster, cluster.errors)
     specs = with_connections(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
@@ -171,7 +179,13 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
 
 
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
-    """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates."""
+    """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates.
+
+    Outside check mode, this may write CAs and the operator's client files on the controller. The plan's text has the
+    notes and warnings of all stages. With ``--tags install``, the hosts' parts have no turns.
+
+    :raises QuorumError: the variables are invalid, or the plan is refused.
+    """
     now = dt.datetime.now(dt.timezone.utc)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     if cluster.specs[0].datacenter:
@@ -224,9 +238,13 @@ def _with_kept_names(
 def _make_cluster_plan(
     cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = ""
 ) -> ClusterPlan:
-    """Return the ``ClusterPlan`` with the parts of the hosts that have something to do.
+    """Return the ``ClusterPlan`` with the encoded parts of the hosts that have something to do.
 
-    :param done: the summary to print after the last turn. If no host has anything to do, it is appended to ``text``.
+    Each part has the nonce of its host's observation. Unless the run's operation is ``converge``, the parts pass
+    through ``without_users_and_schedule``, and ``done`` is dropped.
+
+    :param done: the summary that the first host prints after the last turn. If no host has anything to do, it is
+        appended to ``text``.
     """
     if run.operation != CONVERGE:
         hosts, done = list(map(without_users_and_schedule, hosts)), ""

@@ -62,12 +62,16 @@ def prepare_tls(
     The order matters:
 
     1. ``next_change`` chooses the next step towards the desired TLS mode.
-    2. ``connected`` gives the members the URLs of that step. Their CAs are still missing, but ``check`` compares
-       settings with these URLs.
+    2. ``with_connections`` gives the members the URLs of that step. Their CAs are still missing, but ``check_steps``
+       compares settings with these URLs.
     3. The variables and the user's own certificates are checked. The plan is refused if clients would be cut off.
     4. ``secure`` finds the CAs and certificates that are needed, and ``make_plan`` plans with them. Nothing is written
        yet: the directory is only treated as if it had the new CAs.
     5. New CAs are only written if the plan is going to be carried out. Step 4 is then repeated with them.
+
+    :param others: the names of other clusters' members.
+    :raises InvalidInput: the variables or the user's certificates are invalid.
+    :raises PlanRefused: the TLS change or the plan is refused.
     """
     complete = is_complete(cluster)
     change = next_change(cluster.specs, cluster.observed, complete=complete)
@@ -85,6 +89,7 @@ def prepare_tls(
     lost = find_lost_members(cluster.observed.values(), joining, spec.remove)
 
     def secured_and_planned() -> tuple[Secured, tuple[Desired, ...], Plan]:
+        """Return the TLS settings for the CA directory as it is now, the desired members, and their plan."""
         secured = secure(
             cluster.specs,
             cluster.observed,
@@ -113,10 +118,13 @@ def prepare_tls(
 def make_plan(
     cluster: Cluster, secured: Secured, desired: t.Sequence[Desired], others: tuple[str, ...], *, check_mode: bool
 ) -> Plan:
-    """Plan for a cluster, including its certificates.
+    """Return a cluster's plan, with a first turn for new certificates and with forecasts of later upgrade steps.
+
+    If certificates have expired, the plan of a convergence only installs certificates.
 
     :param desired: the members that follow from ``secured.specs``.
     :param others: the names of other clusters' members.
+    :raises PlanRefused: the plan is refused.
     """
     if secured.needed.expired and cluster.operation == CONVERGE:
         # The members cannot connect to each other, so the rest is planned once they have new certificates.
@@ -125,6 +133,7 @@ def make_plan(
     specs = {spec.host: spec for spec in secured.specs}
 
     def rename(member: Desired, name: str) -> Desired:
+        """Return the desired member that follows from the host's spec with another name."""
         return desired_member(dataclasses.replace(specs[member.host], name=name))
 
     later = [
@@ -199,6 +208,10 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
 def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
     """Return the cluster with ``tls_dir`` set to its own CA directory, and a note for the user or an empty string.
 
+    Outside check mode, this may record the directory's owner, or copy a directory that another cluster shares.
+    ``tls_new_authority`` is set if the CAs in the directory must be replaced. The cluster is unchanged if it needs no
+    managed certificates, or if a restore has no source.
+
     :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
     """
     spec, restores = cluster.specs[0], cluster.operation == RESTORE
@@ -227,7 +240,8 @@ def update_operator_files(
 ) -> t.Iterator[str]:
     """Update the operator's client files in the CA directory, and encrypt its keys if there is a vault password.
 
-    Yields notes on how to use new files and how to protect the keys.
+    Also records the cluster as the directory's owner. Yields notes on how to use new files and how to protect the keys.
+    Does nothing unless ``directory.is_kept``.
     """
     if not directory.is_kept:
         return

@@ -59,9 +59,10 @@ def is_snapshot_path(setting: str) -> bool:
 
 
 def point_in_time_to_restore(setting: str) -> float | None:
-    """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch, or ``None``.
+    """Return the point in time that a value of ``etcd_restore`` selects, in seconds since the epoch.
 
-    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future.
+    Hosts compare their WAL archives at that time. ``latest`` gives a time in the far future. Any other value that is
+    not a valid time gives ``None``.
     """
     setting = _split_cluster_id(setting)[0]
     with contextlib.suppress(ValueError):  # the plan reports an invalid time
@@ -91,10 +92,15 @@ def find_source(
 ) -> Source:
     """Return the source that a value of ``etcd_restore`` selects. Its ``kind`` is empty if no source is found.
 
+    The value is ``latest``, a point in time, ``survivors``, ``restic``, ``restic@TIME``, or the path of a snapshot on
+    the controller. Except after a path, ``@ID`` chooses a cluster. If it is not certain which backups belong to the
+    cluster, the source has no ``kind``, and its text lists the clusters that have backups.
+
     :param directory: the directory with copies of snapshots on the controller.
     :param identity: the cluster's identity, by which its backups are recognized.
     :param log_every: how often hosts write to their WAL archives.
-    :raises InvalidInput: the value is empty, its file cannot be read, or no WAL archive covers its point in time.
+    :raises InvalidInput: the value is empty or invalid, its file or ``directory`` cannot be read, no WAL archive covers
+        its point in time, or the survivors have data of several clusters.
     """
     now = max(candidate.clock for candidate in observed.values())
     # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
@@ -218,6 +224,8 @@ def _with_owner(
     """Return the source with the identity of the cluster that owns the backup, and with the cluster IDs to remember.
 
     The source's text names the owner, unless the owner is certainly ``cluster``, and lists the ``others`` with backups.
+    ``foreign`` is set if the owner is certainly another cluster.
+
     The restored cluster remembers the IDs of its backup even if the cluster was recreated on its hosts in the meantime.
     It does not remember the IDs of another cluster.
     """
@@ -235,7 +243,11 @@ def _with_owner(
 
 
 def _make_restic_source(when: str | None, passing: str, now: float) -> Source:
-    """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``."""
+    """Return a source in the restic repository: the point in time ``when``, or the newest state if that is ``None``.
+
+    :param passing: the temporary file on the controller through which the snapshot is copied.
+    :raises InvalidInput: ``when`` is not a valid time.
+    """
     if when is None:
         return Source("restic", "the newest snapshot and WAL archive in the restic repository", passing, time=now)
     moment = _parse_point_in_time(when)
@@ -249,7 +261,11 @@ def _find_latest_source(
 ) -> Source:
     """Return the source with the newest state: a snapshot on a host or the controller, or a WAL archive that is newer.
 
-    The source has no ``kind`` if the cluster has no backup.
+    The archives of hosts that missed the last restore are ignored. The source has no ``kind`` if the cluster has no
+    backup.
+
+    :param passing: the temporary file on the controller through which a host's snapshot is copied.
+    :param log_every: how often hosts write to their archives. An archive that was written this recently counts as live.
     """
     newest = newest_snapshot(own, now)
     former = _find_hosts_that_missed_restore(observed, _FAR_FUTURE_SECONDS)
@@ -287,6 +303,7 @@ def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | Non
     """
 
     def age_of(pair: HostBackup) -> Age:
+        """Return a snapshot's cluster IDs, revision and time for sorting. A time in the future counts as 0."""
         backup = pair[1]
         taken = 0.0 if is_in_future(backup.time, now) else backup.time
         return Age(backup.identity.ids, RaftState(backup.revision), taken)
@@ -298,7 +315,9 @@ def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | Non
 def _is_archive_newer(log: ObservedBackup, snapshot: ObservedBackup, until: float, *, is_live: bool) -> bool:
     """Return whether a WAL archive that ends at ``until`` has a newer state than a snapshot.
 
-    A live archive has everything, because the host writes what it has read before the archive is used.
+    With the same cluster ID, a live archive is always newer, because the host writes what it has read before the
+    archive is used; otherwise the higher revision wins. If the cluster IDs differ, or the revisions are equal or
+    unknown, the times are compared.
     """
     revision = log.revisions[0]
     if log.identity.ids[:1] == snapshot.identity.ids[:1]:
@@ -325,8 +344,9 @@ def _find_point_in_time_source(
     """Return the source for a point-in-time recovery: the WAL archive of the most suitable host.
 
     That is the host whose WAL was most advanced at that time, or else the host with the least WAL to replay after a
-    snapshot.
+    snapshot. Hosts that missed a restore before that time are ignored.
 
+    :param others: the backups of other clusters, which the error message offers.
     :raises InvalidInput: no host's WAL archive covers the point in time.
     """
     former = _find_hosts_that_missed_restore(observed, moment)

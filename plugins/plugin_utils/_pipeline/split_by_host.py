@@ -124,6 +124,10 @@ def host_plan(
 ) -> HostPlan:
     """Return what a host needs of its cluster's plan.
 
+    That is the host's step in each turn, the options of the modules, and its other tasks: releases to install, ports to
+    open and verify, certificates, a proxy, users and the backup timer. The first member that stays manages the users.
+    Standbys take no scheduled backups.
+
     :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
     :param at_once: whether tasks run on all hosts of the play at the same time.
     :param secured: the cluster's certificates.
@@ -227,7 +231,8 @@ def new_releases(
 ) -> t.Iterator[dict[str, t.Any]]:
     """Yield the version, path and sources of each release or image that the host must install.
 
-    The releases for later steps of an upgrade are included.
+    These are the release for this plan if a step starts the host's server, and the releases for later steps of an
+    upgrade. Releases that are installed and trusted are left out. A proxy needs no release.
 
     :param replaces: whether the installed release must be replaced, because its version does not match its name.
     """
@@ -313,8 +318,8 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
 def new_peers(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan, members: Members) -> dict[str, str]:
     """Return the peer URLs, by host, to which this member is going to connect for the first time.
 
-    A member that starts for the first time connects to all others, and they connect to it. On one machine, no firewall
-    is between them.
+    A member that starts for the first time connects to all others, and they connect to it. Members on the same machine
+    are left out, because no firewall is between them. So are proxies and members that are removed.
     """
     new = {step.host for turn in cluster_plan.turns for step in turn.steps if step.starts_new_member}
     if spec.host in cluster_plan.proxies or spec.name in spec.remove:
@@ -389,7 +394,11 @@ def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
 
 
 def without_turns(plan: HostPlan) -> HostPlan:
-    """Return a host's plan for ``--tags install``: without turns, proxy, port checks or user management."""
+    """Return a host's plan for ``--tags install``, which keeps the releases to install.
+
+    The result has no turns, further rounds, proxy, ports to open or verify, user management or, in the first round,
+    changes to the backup timer.
+    """
     return dataclasses.replace(
         without_users_and_schedule(plan),
         length=0,
@@ -433,8 +442,8 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
     """Return the name of the task file for a turn.
 
-    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` if hosts must wait for each other, and
-    otherwise ``turn``.
+    That is ``find`` for a bootstrap through discovery or DNS, ``turn_together`` for a restore or for servers that start
+    at the same time, and otherwise ``turn``.
     """
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
     if any(part["steps"][number]["action"] == "bootstrap" and part["spec"]["bootstrap"] != "static" for part in acting):
@@ -457,8 +466,10 @@ def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
-    These are the hosts that act in this plan. The number of rounds is limited, so that a run does not keep restarting a
-    cluster that loses its quorum again after a cold start.
+    A cluster is planned again after a cold start, a restore, a switchover, a plan that only installs certificates, a
+    bootstrap that leaves out standbys, or if it is ``unfinished``. The result is then the hosts that act in this plan,
+    or all hosts for a switchover without turns. The number of rounds is limited, so that a run does not keep restarting
+    a cluster that loses its quorum again after a cold start.
 
     :param unfinished: whether an upgrade or a TLS change needs another plan.
     """

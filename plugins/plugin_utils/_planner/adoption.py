@@ -142,7 +142,17 @@ def start_hint(keeper: Supervisor) -> str:
 def find_adoption_obstacles(
     desired: Desired, member: Member, observed: ObservedHost, cluster_version: Version | None
 ) -> t.Iterator[tuple[str, str]]:
-    """Yield a (problem, remedy) pair for each difference from the variables that prevents a member's adoption."""
+    """Yield a (problem, remedy) pair for each obstacle to the adoption of a member.
+
+    The obstacles are:
+
+    * a problem with the server's supervisor
+    * a server that is down, if the desired minor version is not the cluster's version
+    * an etcd_deployment other than systemd
+    * a learner that is not meant to be a standby
+    * a name, peer URLs or client URLs that differ from the variables
+    * a running server whose data does not belong to etcd_user
+    """
     keeper = observed.process.keeper if observed.process is not None else observed.service.keeper
     if keeper is not None and keeper.problem:
         yield keeper.problem, keeper.remedy
@@ -175,7 +185,11 @@ def find_adoption_obstacles(
 
 
 def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t.Iterator[tuple[str, str]]:
-    """Yield a (problem, remedy) pair if the member's listed peer URLs or client URLs are not the desired URLs."""
+    """Yield a (problem, remedy) pair if the member is listed with peer URLs or client URLs that are not desired.
+
+    URLs that other machines cannot use are ignored. So are the URLs of a stopped server at addresses that its host no
+    longer has.
+    """
     for word, urls, expected, port in (
         ("peer", member.peer_urls, desired.peer_urls, "etcd_peer_port"),
         ("client", member.client_urls, desired.client_urls, "etcd_client_port"),

@@ -27,12 +27,13 @@ _CONSEQUENCES = {
 def handle_alarms(
     view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
-    """Add the disarming of NOSPACE to the turns if all members are within their quota.
+    """Add the disarming of NOSPACE to the turns if a voter is healthy and all members are within their quota.
 
-    Otherwise, warn about the alarms.
+    Returns the turns and the warnings. If nothing is disarmed, the turns are unchanged, and the warnings describe the
+    alarms and the full databases.
 
-    Returns the turns and the warnings. etcd keeps the alarm even when there is space again. Before 3.6, disarming also
-    lets corrupt members accept writes, so NOSPACE has to be the only alarm.
+    etcd keeps the alarm even when there is space again. Before 3.6, disarming also lets corrupt members accept writes,
+    so NOSPACE has to be the only alarm.
 
     The alarm is disarmed after the last restart. If no member restarts, it is disarmed in a new first turn, so that a
     member that fails to start cannot delay the disarming.

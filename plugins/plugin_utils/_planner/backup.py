@@ -36,7 +36,10 @@ def draft_backup(view: ClusterView) -> Draft:
 def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     """Return the plan with a final backup if backups are scheduled and the latest backup is from another minor version.
 
-    A release cannot read the databases of a later release, so after a downgrade every member needs a new backup.
+    A release cannot read the databases of a later release, so after a downgrade every host with a backup of a later
+    version takes a new backup. Otherwise one voter does, preferably a follower. A plan with such a backup has the kind
+    ``converge``. The plan is unchanged if the hosts desire different minor versions, or if no voter can write a
+    snapshot.
     """
     backups = {}
     for host, observed in view.observed.items():

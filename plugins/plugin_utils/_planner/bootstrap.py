@@ -68,7 +68,13 @@ def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
 
 
 def _draft_first_start(view: ClusterView) -> Draft:
-    """Draft the first start of all members at the same time."""
+    """Draft the first start of all members at the same time, except the hosts in etcd_remove_members.
+
+    The cluster token is etcd_bootstrap_token, or else the token of a server that is already starting, or else a new
+    token.
+
+    :raises PlanRefused: hosts are absent, or a bootstrap by discovery has no discovery service.
+    """
     view = view.with_desired(desired for desired in view.desired if desired.name not in view.options.remove)
     if not view.desired:
         return Draft(view, "nothing", messages=[PlanNote("all hosts are in etcd_remove_members")])
@@ -96,7 +102,12 @@ def _draft_first_start(view: ClusterView) -> Draft:
 
 
 def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: str) -> Draft:
-    """Draft the rest of an interrupted bootstrap that never reached a quorum, so all WALs have only initial entries."""
+    """Draft the rest of an interrupted bootstrap that never reached a quorum, so all WALs have only initial entries.
+
+    In one turn, the hosts with data start, and the other hosts bootstrap statically with the same ``token``.
+
+    :raises PlanRefused: a version change or a move of the data is refused.
+    """
     view = dataclasses.replace(view, cluster_id=view.observed[with_data[0].host].data.cluster_id)
     version_paths, messages = check_version_changes(view, with_data, has_quorum=False)
     for desired in with_data:

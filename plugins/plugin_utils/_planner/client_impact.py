@@ -86,7 +86,7 @@ def _leaves(step: Step) -> bool:
 
 
 def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequence[str]) -> t.Iterator[_Effect]:
-    """Yield the effects on every client of the cluster."""
+    """Yield the effects on every client: of a destruction, switchover or restore, and of a new or dropped CA."""
     if plan.kind == DESTROY:
         yield _Effect("the cluster is destroyed", "They need another cluster")
     elif plan.kind == SWITCHOVER:
@@ -111,7 +111,12 @@ def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequ
 def _find_restart_effects(
     client: Client, desired: Desired, observed: ObservedHost, circumstances: Circumstances, urls: t.Sequence[str]
 ) -> t.Iterator[_Effect]:
-    """Yield the effects that the restart of a member with its desired settings has on a client of that member."""
+    """Yield the effects that the restart of a member with its desired settings has on a client of that member.
+
+    The first possible effect is on the connection: the client's address or port closes, HTTP or HTTPS is no longer
+    accepted, or a client certificate becomes mandatory. The second is that, with authentication, the client's token
+    becomes invalid.
+    """
     before, after = observed.running, desired.environment
     schemes = _list_schemes(before, client.server_port)
     dropped_schemes = schemes - _list_schemes(after, client.server_port)
@@ -130,7 +135,10 @@ def _find_restart_effects(
 
 
 def is_served(address: str, port: int, desired: Desired) -> bool:
-    """Return whether the desired server may accept clients at an IP address and port. An empty address is unknown."""
+    """Return whether the desired server may accept clients at an IP address and port.
+
+    The result is true in case of doubt: if the address is empty, or if the server listens on that port at a host name.
+    """
     settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
     return not address or any(
         port == listen_port and (addresses_overlap(host, address) or host == "0.0.0.0" or _is_name(host))
@@ -139,10 +147,12 @@ def is_served(address: str, port: int, desired: Desired) -> bool:
 
 
 def _is_name(host: str) -> bool:
+    """Return whether a host is a DNS name other than a loopback name, and not an IP address."""
     return parse_ip(host) is None and not is_loopback(host)
 
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
+    """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port."""
     urls = [http_parts(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
     return {url.scheme for url in urls if url is not None and url.port == port}
 
@@ -158,6 +168,7 @@ def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:
 
 
 def _need_urls(urls: t.Sequence[str]) -> str:
+    """Return the sentence that says which URLs clients need, or that refers to the remaining members without URLs."""
     return f"They need {', '.join(dict.fromkeys(urls))}" if urls else "They need the URLs of the remaining members"
 
 
@@ -199,9 +210,10 @@ def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, Obs
 def warn_of_changed_users(
     observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses, *, enables_authentication: bool
 ) -> list[str]:
-    """Return the warnings for a change of users, roles or permissions in a cluster with authentication.
+    """Return a list with the warning for a change of users, roles or permissions, or an empty list.
 
-    Every such change invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
+    Connected clients need a warning if the run enables authentication, or if a member issues JWTs: every such change
+    invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
     """
     names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
     if names and enables_authentication:

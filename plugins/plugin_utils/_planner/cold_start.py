@@ -26,9 +26,15 @@ from .view import ClusterView
 
 
 def draft_cold_start(view: ClusterView) -> Draft:
-    """Draft the start of the members that have their data.
+    """Draft the start of the members that have their data, in a cluster without a quorum.
 
-    :raises PlanRefused: too few members have their data, or these members cannot start as desired.
+    If the hosts have data of several clusters, one cluster is chosen. Members with new addresses wait if the other
+    members form a quorum; otherwise the plan also updates the member list. Voters that were added but have never
+    started are bootstrapped if the quorum needs them. Fewer members than a quorum only start if absent hosts may
+    complete the quorum.
+
+    :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
+        data or data of several clusters, and etcd_replace_members does not resolve that.
     """
     messages = list(_warn_of_options(view))
     view, with_data, warnings = _keep_one_cluster(view)
@@ -75,6 +81,8 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
     """Choose one cluster by the data on the hosts, and drop the hosts that have another cluster's data.
 
     Returns the narrowed view, the hosts that have the chosen cluster's data, and warnings about the dropped hosts.
+
+    :raises PlanRefused: there are several clusters, and etcd_replace_members does not choose between them.
     """
     with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
     view = choose_cluster(view, with_data)
@@ -108,8 +116,8 @@ def _start_together(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns in which the members start at the same time, and warnings about postponed restarts.
 
-    A running member with changed settings is not restarted if other members start, because starting them may be enough
-    for a quorum.
+    Members with a nearly empty WAL start in a second turn, unless the quorum needs them. A running member with changed
+    settings is not restarted if other members start, because starting them may be enough for a quorum.
     """
     others_start = bool(first_starts) or any(view.observed[desired.host].process is None for desired in with_data)
     kept_running = [desired.host for desired in with_data if others_start and view.needs_restart(desired)]
@@ -229,7 +237,7 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
 
 
 def _make_start_step(view: ClusterView, desired: Desired) -> Step:
-    """Return the step that starts a member with its data, or waits for the member if it runs as desired."""
+    """Return the ``start`` step of a member with data. Its reason says if it is down, must restart, or only waits."""
     observed = view.observed[desired.host]
     if observed.process is None:
         reason = "is down, and the cluster has no quorum"

@@ -58,7 +58,11 @@ def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
 
 
 def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]:
-    """Return the processes on another member's host that made a connection, or the connection if they are unknown."""
+    """Return the outgoing connections on another member's host that go to the address and port that a client uses.
+
+    Without such connections, the result is the incoming connection itself. The result is empty instead if that host's
+    own server or units connect to the address, because they are not clients.
+    """
     seen = origin.clients or _NO_CLIENTS
     destination = (client.server_address, client.server_port)
     sources = [source for source in seen.outgoing if (source.server_address, source.server_port) == destination]
@@ -66,6 +70,10 @@ def _trace(client: ObservedClient, origin: ObservedHost) -> list[ObservedClient]
 
 
 def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
+    """Return a ``Client`` that is named after the connection's container, or else its unit, or else its command.
+
+    The client's machine is ``origin``, or the client's address if ``origin`` is empty. Both names are made printable.
+    """
     application = f"container {client.container}" if client.container else client.unit or client.command
     if re.fullmatch("[0-9a-f]{12}", client.container) and client.command:
         application = f"{client.command} (container {client.container})"  # no engine knows its name
@@ -80,17 +88,30 @@ def _name(client: ObservedClient, origin: str, member_host: str) -> Client:
 
 
 def _make_printable(name: str) -> str:
-    """Replace control characters. Any user of a host can choose the name of a process."""
+    """Cut a name to ``_MAX_NAME_LENGTH`` characters, and replace unprintable characters with ``?``.
+
+    Any user of a host can choose the name of a process.
+    """
     return "".join(character if character.isprintable() else "?" for character in name[:_MAX_NAME_LENGTH])
 
 
 def count_unlisted(observed: t.Iterable[ObservedHost]) -> int:
-    """Return the least number of clients that the hosts have counted but not listed."""
+    """Return the highest number of clients that any of the hosts has counted but not listed.
+
+    The result is a lower bound for the cluster. A sum could count a client twice.
+    """
     return max(((each.clients or _NO_CLIENTS).unlisted for each in observed), default=0)
 
 
 def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses, *, unlisted: int = 0) -> str:
-    """Name the most important clients in one line, and count the rest. Applications come first, then hosts."""
+    """Name up to ``_MAX_NAMED`` clients in one line, and count the rest. Without clients, return an empty string.
+
+    Applications come first, each with its hosts. Other clients follow as host names and then as IP addresses, each
+    ordered by their number of connections.
+
+    :param name_addresses: looks up the inventory hosts of IP addresses.
+    :param unlisted: the minimum number of further clients, which is added to the count.
+    """
     machines: dict[str, dict[str, None]] = {}
     connections: t.Counter[str] = collections.Counter()
     for client in clients:
@@ -109,9 +130,10 @@ def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses,
 
 
 def _join_hosts(hosts: t.Sequence[str]) -> str:
+    """Return the sorted hosts, separated by commas, or only their number if there are more than three."""
     return ", ".join(sorted(hosts)) if len(hosts) <= _MAX_HOSTS_PER_NAME else f"{len(hosts)} hosts"
 
 
 def name_no_addresses(_addresses: t.Collection[str]) -> t.Mapping[str, str]:
-    """Stand in for an inventory that knows no address."""
+    """Return an empty mapping, as the ``NameAddresses`` of an inventory that knows no address."""
     return {}

@@ -21,7 +21,9 @@ from .view import ClusterView
 
 
 def draft_destruction(view: ClusterView) -> Draft:
-    """Draft the removal of all servers at the same time. A cluster stays if etcd_destroy only names other clusters.
+    """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
+
+    The draft has no turns if etcd_destroy only names other clusters, or if the hosts have nothing to remove.
 
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """

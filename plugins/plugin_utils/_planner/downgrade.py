@@ -23,7 +23,9 @@ def cancel_downgrade(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
 
-    The turns are unchanged if no downgrade is in progress, or if the etcd_version of any host still asks for it.
+    The first step that starts a server or syncs its files also cancels the downgrade. Without such a step, a turn on a
+    healthy member is appended. The turns are unchanged if no downgrade is in progress, or if the etcd_version of any
+    host still asks for it.
     """
     target = find_agreed_versions(view).target
     if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):

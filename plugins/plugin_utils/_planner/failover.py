@@ -46,6 +46,8 @@ def has_stragglers(survivors: ClusterView) -> bool:
 def draft_failover(view: ClusterView) -> Draft:
     """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
+    If the surviving members were not standbys, their servers are stopped first, too.
+
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """
     raise_if_refused(view, _check_datacenter_is_lost(view))
@@ -84,7 +86,11 @@ def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | No
 
 
 def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
-    """Refuse to remove the last member that the lost members know, and warn of other risks to their fencing."""
+    """Yield warnings and refusals about the members in the fence record that have not rejoined.
+
+    Warns that these members are lost, and also if the TLS settings for peers change. Refuses a plan after which no
+    member has an address that the lost members know.
+    """
     members = view.members or ()
     lost = find_lost(record, [*members, *view.desired]) if record is not None else []
     if not lost:

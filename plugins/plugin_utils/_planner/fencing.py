@@ -81,7 +81,7 @@ def describe_lost(lost: t.Sequence[str]) -> str:
 
 
 def changes_peer_tls(desired: Desired, observed: ObservedHost) -> bool:
-    """Return whether a running member is about to use other TLS files or another scheme for its peers."""
+    """Return whether a running member's ``ETCD_PEER_*`` settings change, or its peer CA file has been replaced."""
     if observed.process is None:
         return False
     running = observed.process.environment
@@ -103,7 +103,13 @@ def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool =
 
 
 def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
-    """Yield the fencing problems of one host, each with its remedy."""
+    """Yield the fencing problems of one host, each with its remedy.
+
+    The problems are: the member is fenced, fencing is incomplete, or the fence service fails, is missing or is
+    outdated.
+
+    :param repairs: whether to leave out a missing or outdated fence service, because the run installs the service.
+    """
     fence, service = observed.fence, observed.service.name
     if fence is None:
         return

@@ -24,8 +24,12 @@ _UNUSED_SERVER_REASON = "the package's unused etcd is stopped and disabled, and 
 
 
 def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
-    """Return the plan for a draft. ``earlier_messages`` come from the stages before the draft.
+    """Check each server start in a draft, and return the plan with its notes and warnings.
 
+    Adds the preparations of each step (see ``_prepare``), a turn that removes unused servers from proxy hosts, and
+    warnings about temporary or public addresses. The draft's cleanup turns come first.
+
+    :param earlier_messages: the messages of the stages before the draft.
     :raises PlanRefused: the messages contain refusals, or a server cannot start.
     """
     view = draft.view
@@ -66,7 +70,9 @@ def _free_proxy_ports(view: ClusterView) -> list[Turn]:
 def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
     """Return the step with its preparations added to its fields and its reason.
 
-    Preparations are the removal of an unused server, a move of the data, a raft snapshot, or enabling a downgrade.
+    Preparations are the removal of an unused server, a move of the data, a raft snapshot, or enabling a downgrade. A
+    step that decommissions a server also gets the member ID that the data must have, and the reason of a new member's
+    step gets the member's address.
     """
     if step.decommission and step.host not in view.unused:
         # Only this member's data may be moved aside: another run may put a new member on the host in the meantime.

@@ -33,7 +33,10 @@ class Forecast:
 
     @classmethod
     def begin(cls, members: t.Sequence[Member], down: t.Collection[str] = ()) -> Forecast:
-        """Return the forecast before the first turn. Members that have never started are down, too."""
+        """Return the forecast before the first turn.
+
+        Members are up unless they are in ``down`` or have never started.
+        """
         up = frozenset(member.id for member in members if member.started and member.id not in down)
         return cls({member.id: member for member in members}, up)
 
@@ -104,9 +107,10 @@ class Forecast:
         return (free or list(moves))[0]
 
     def _check_join(self, new: Member) -> t.Iterator[Refusal]:
-        """Refuse a join that etcd would reject.
+        """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs.
 
-        The healthy voters must be a quorum of the enlarged cluster, except in a cluster with a single voter.
+        For a new voter, the healthy voters must be a quorum of the enlarged cluster, except in a cluster with a single
+        voter.
         """
         voters = self.voters
         down = [member.label for member in voters if member.id not in self.up]
@@ -122,4 +126,5 @@ class Forecast:
         return next((member for member in others if set(member.peer_urls) & set(urls)), None)
 
     def _with_member(self, member: Member) -> Forecast:
+        """Return a forecast in which the member is added, or replaces the member with the same ID."""
         return dataclasses.replace(self, members={**self.members, member.id: member})

@@ -25,7 +25,15 @@ from .view import ClusterView
 
 
 def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
-    """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join."""
+    """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join.
+
+    A host joins, in place of its listed member if it has one, in these cases:
+
+    * it has lost its data, and etcd_replace_lost allows the replacement
+    * its data is from before a switchover or a failover
+    * its member has to be replaced (see ``_find_reason_to_replace``)
+    * it is not listed, and either has never been a member or is named in etcd_replace_members
+    """
     observed = view.observed[desired.host]
     old_id = member.id if member else ""
     if lost.get(desired.host) == ():
@@ -60,7 +68,7 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
 
 
 def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
-    """Return the refusal for a host that has another member's data, or whose member was removed."""
+    """Return the refusal for a host with data of another member or a newer cluster, or whose member was removed."""
     data = view.observed[desired.host].data
     if _is_of_newer_cluster(view, data):
         code = "data-of-another-member/newer"
@@ -82,7 +90,13 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
 
 
 def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
-    """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion."""
+    """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion.
+
+    The step also promotes the learner, unless the learner is a standby.
+
+    :param remove: the ID of the member to remove first.
+    :param decommission: whether the host's server is first stopped and its data moved aside.
+    """
     as_voter = forgets_promotions(view)
     return make_step(
         view,
@@ -99,7 +113,11 @@ def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "",
 
 
 def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member) -> str:
-    """Return why a listed member is replaced, or an empty string if it stays."""
+    """Return why a listed member is replaced, or an empty string if it stays.
+
+    A member is replaced if etcd_replace_members names it and it still needs the replacement. A learner without data is
+    also replaced if it lost its data before its promotion, or has never started and is listed at other peer URLs.
+    """
     observed = view.observed[desired.host]
     if desired.name in view.options.replace and _still_needs_replacement(view, desired, member):
         return "is replaced by a new member"
@@ -115,7 +133,11 @@ def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member)
 
 
 def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member) -> bool:
-    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it."""
+    """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it.
+
+    A member stays if it has usable data, or if it has never started and its host is blank. A member of a cluster that
+    has split off, and a learner whose promotion the cluster would forget, are always replaced.
+    """
     observed = view.observed[desired.host]
     if desired.host in view.split_off or (member.is_learner and forgets_promotions(view)):
         return True
@@ -133,7 +155,8 @@ def _has_usable_data(data: ObservedData, member: Member) -> bool:
 def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) -> bool:
     """Return whether a host in one of two data centers has data from before a switchover or a failover.
 
-    That includes data of another cluster with the same origin, unless that cluster was restored later and has served.
+    That is a desired standby that has this cluster's data but is not listed, or a host with data of another cluster
+    with the same origin, unless that cluster was restored later and has served.
     """
     own = view.observed[desired.host].data
     if own.cluster_id == view.cluster_id:

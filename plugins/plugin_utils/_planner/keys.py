@@ -17,7 +17,7 @@ from .view import ClusterView
 
 
 def draft_usage(view: ClusterView) -> Draft:
-    """Draft a report for which one member reads its own copy of the keys.
+    """Draft a report for which one healthy voter, preferably a follower, reads its own copy of the keys.
 
     :raises PlanRefused: no voter is healthy.
     """
@@ -31,9 +31,12 @@ def draft_usage(view: ClusterView) -> Draft:
 
 
 def draft_key_restore(view: ClusterView) -> Draft:
-    """Draft a restore in which one member writes keys from a snapshot.
+    """Draft a restore in which one healthy voter writes the selected keys from a snapshot or a WAL archive.
 
-    :raises PlanRefused: there is no suitable source, or no voter is healthy.
+    If the source is on another host, an earlier turn reads the source there. The draft warns if the source is from
+    another cluster.
+
+    :raises PlanRefused: there is no suitable source, the source is a member's data, or no voter is healthy.
     """
     source, voters = view.options.source, view.healthy_voters()
     raise_if_refused(view, check_source(view))

@@ -58,8 +58,11 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
 def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
     """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
 
-    Blank hosts count as new unless something lists them. Hosts without data that are to be removed do not count. An
-    underestimate is safe, because the servers themselves use the real number from their WALs.
+    The last known member list of a running server is used if there is such a list. Otherwise the estimate is the number
+    of absent hosts and of hosts that may be members, limited by the cluster's size, but at least the size of an
+    unfinished bootstrap. Blank hosts count as new, and hosts without data that are to be removed do not count.
+
+    An underestimate is safe, because the servers themselves use the real number from their WALs.
     """
     members = find_last_member_list(view)
     if members is not None:
@@ -90,7 +93,11 @@ def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
 
 
 def _may_be_member(view: ClusterView, desired: Desired) -> bool:
-    """Return whether a host may be a member. A host that waits for the first start of another cluster is not."""
+    """Return whether a host may be a member.
+
+    A host with data may be a member. A host without data is not a member if it is blank, is named in
+    etcd_remove_members, or waits for the first start of another cluster.
+    """
     observed = view.observed[desired.host]
     if observed.data.initialised:
         return True

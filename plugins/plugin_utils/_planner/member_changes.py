@@ -28,7 +28,10 @@ from .view import ClusterView
 def find_member_changes(
     view: ClusterView, listed: t.Mapping[str, Member], *, skip: t.Collection[str]
 ) -> tuple[PendingChanges, list[Message]]:
-    """Return the changes for all desired members.
+    """Return the joins, starts, restarts and file updates that the desired members need, and the messages.
+
+    The messages are notes, warnings and refusals, for example for lost data or another member's data. Refusals are
+    returned, not raised.
 
     :param listed: the member of each host that has one.
     :param skip: the hosts that are refused already.
@@ -70,7 +73,10 @@ def make_wait_steps(view: ClusterView, hosts: t.Iterable[Desired], listed: t.Map
 
 
 def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | None) -> PendingChanges:
-    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change."""
+    """Return the pending change for a listed member: its step, or else a rolling restart, a wait, or no change.
+
+    A step that only updates the peer URLs goes into ``url_updates``, and any other step into ``starts``.
+    """
     if step is not None and step.move and step.action == "sync_files":
         return PendingChanges(url_updates=(step,))
     if step is not None:
@@ -83,7 +89,11 @@ def _classify(view: ClusterView, desired: Desired, member: Member, step: Step | 
 
 
 def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Refusal]:
-    """Refuse a listed member whose host does not have its data in place, or that cannot be adopted as it is."""
+    """Return the refusals for a listed member.
+
+    A member is refused if its host has no data or another member's data, if its data cannot be moved as desired, if
+    containers would lose their connection to it, or if it is unmanaged and cannot be adopted as it is.
+    """
     observed = view.observed[desired.host]
     if not observed.data.initialised:
         return [refuse_lost_data(view, desired, member, lost)]
@@ -104,7 +114,7 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
 
 
 def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
-    """Warn if a listed member is not promoted, is not started, or is started without its previous configuration."""
+    """Warn if a listed member stays a learner, is drained, or starts without its previous configuration."""
     observed = view.observed[desired.host]
     if member.is_learner and not desired.stands_by and forgets_promotions(view):
         yield PlanWarning(
@@ -123,7 +133,10 @@ def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.It
 
 
 def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
-    """Return the step of a listed member, or ``None`` if it needs nothing or only a rolling restart."""
+    """Return the step that starts a listed member, promotes it, or syncs its files.
+
+    Returns ``None`` if the member needs nothing, needs only a rolling restart, or is drained for a reboot.
+    """
     observed = view.observed[desired.host]
     if observed.process is None and observed.service.away:
         return None
@@ -133,7 +146,11 @@ def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> St
 
 
 def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Step:
-    """Return the step of a member that is down, or of a learner that is to be promoted."""
+    """Return the step of a member that is down, or of a learner that is to be promoted.
+
+    The step is a restart behind the quorum gate if the server runs with other settings, and otherwise a start. It also
+    updates the listed peer URLs if they differ, and drops the bootstrap settings for DNS discovery.
+    """
     observed = view.observed[desired.host]
     action = "restart" if view.needs_restart(desired) else "start"
     reason = "is down" if observed.process is None else "is still a learner"
@@ -155,7 +172,11 @@ def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Ste
 
 
 def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step | None:
-    """Return the step of a member that runs as desired, if its join is unfinished or its files are outdated."""
+    """Return the step of a member that needs no restart, or ``None`` if there is nothing to do.
+
+    The step updates the listed peer URLs if they differ, or else waits for an unfinished join, or else syncs the files
+    of a healthy member that has outdated files, or files left from a join or an update.
+    """
     observed = view.observed[desired.host]
     if set(member.peer_urls) != set(desired.peer_urls):
         reason = "is listed with different peer URLs"
@@ -171,7 +192,7 @@ def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step
 
 
 def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple[Step, ...]:
-    """Return the first starts of listed members.
+    """Return the first starts of the listed members that have never started, with a move if their peer URLs differ.
 
     etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after the
     first turn.

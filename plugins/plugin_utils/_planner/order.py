@@ -38,7 +38,8 @@ def order_changes(
 def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
     """Return the forecast of all turns, with the removals of members without an available host placed early or late.
 
-    Such members are removed early, as if they were down, unless the other turns need them for the quorum.
+    Such members are removed early, as if they were down. They are removed late, with a warning, if only that order
+    avoids a refusal.
     """
     hostless = changes.hostless_removals
     early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
@@ -57,7 +58,11 @@ def _choose_time_of_removals(view: ClusterView, listed: t.Mapping[str, Member], 
 
 
 def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
-    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals."""
+    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals.
+
+    The order is: the end of a split brain, starts, restarts of unhealthy members, early removals, the restarts and peer
+    URL updates that joins depend on, joins, the other peer URL updates, the other restarts, and late removals.
+    """
     leaving_ids = [step.member_id for step in changes.late_removals]
     urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
     other_restarts = [pair for pair in changes.restarts if pair not in urgent_restarts]
@@ -98,7 +103,7 @@ def _end_split_clusters(view: ClusterView, forecast: Forecast, joins: t.Sequence
 def _start_members(
     view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
 ) -> Forecast:
-    """Add one turn with all steps that stop no healthy server."""
+    """Add one turn with all steps that stop no healthy server, and record the starts, promotions and new peer URLs."""
     forecast = forecast.with_turn(steps, "no healthy server is stopped")
     for step in steps:
         if step.move:
@@ -108,7 +113,10 @@ def _start_members(
 
 
 def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
-    """Add a turn for each join."""
+    """Add a turn for each join, and refusals for what etcd would reject.
+
+    With several joins, all members that are replaced are first removed in separate turns.
+    """
     steps = []
     for join in joins:
         # The hosts of split clusters are decommissioned in the first turn.
@@ -129,7 +137,10 @@ def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]
 
 
 def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[Step]) -> Forecast:
-    """Add a turn for each step that only changes the peer URLs of a member."""
+    """Add a turn for each step that only changes the peer URLs of a member.
+
+    Members whose new URLs are free go first. A move to another member's URL adds a refusal.
+    """
     updates = {step.member_id: step for step in steps}
     moves = {step.member_id: view.get_desired(step.host).peer_urls for step in steps}
     while moves:

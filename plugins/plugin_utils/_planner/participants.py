@@ -26,7 +26,10 @@ def postpone_renames(
 ) -> tuple[ClusterView, list[Message]]:
     """Postpone renames if a name in etcd_remove_members or etcd_replace_members could refer to two members.
 
-    Returns a view in which the members keep their current names, and a warning.
+    Returns a view in which the members keep their current names, and a warning. If no name is ambiguous, or the cluster
+    is split, the view is unchanged and there is no warning.
+
+    :param rename: returns a member's desired state with another name.
     """
     if not (view.options.remove or view.options.replace) or find_split_clusters(view):
         return view, []

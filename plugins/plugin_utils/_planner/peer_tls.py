@@ -52,6 +52,7 @@ def check_peer_trust(
 
 
 def _has_tls(urls: t.Iterable[str]) -> bool:
+    """Return whether any of the URLs uses HTTPS."""
     return any(url.startswith("https:") for url in urls)
 
 

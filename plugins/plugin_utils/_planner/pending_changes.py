@@ -38,5 +38,6 @@ class PendingChanges:
     late_removals: tuple[Step, ...] = ()
 
     def __add__(self, other: PendingChanges) -> PendingChanges:
+        """Return the changes of both operands, concatenated field by field."""
         names = [field.name for field in dataclasses.fields(self)]
         return PendingChanges(**{name: getattr(self, name) + getattr(other, name) for name in names})

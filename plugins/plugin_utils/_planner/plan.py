@@ -371,7 +371,9 @@ def decommissioned(observed: ObservedHost) -> ObservedHost:
 def find_restart_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
     """Return the differences between the running process and the desired server that need a restart.
 
-    Bootstrap settings are ignored. The result is empty if no process runs.
+    These are differences in flags, settings, release or version, a release that another user can change, and files that
+    have changed since the process loaded them. Differences in the unit are only returned if there are no other
+    differences. Bootstrap settings are ignored. The result is empty if no process runs.
     """
     process = observed.process
     if process is None:
@@ -404,7 +406,12 @@ def make_correction(unsafe: UnsafePath) -> Change:
 
 
 def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:
-    """Return the differences between the host's files and the desired files. Correcting the files needs no restart."""
+    """Return the differences between the host's files and the desired files. Correcting the files needs no restart.
+
+    The comparison covers ``etcd.env``, the unit and whether it is enabled, the release, the owner and mode of the data
+    and WAL directories, unsafe paths, the protection against restarts by package managers, ``etcd-away``, fencing, and
+    a previous supervisor that would start another server.
+    """
     changes: list[Change] = []
     if observed.files.environment is not None:
         changes += environment_changes(observed.files.environment, desired.environment, ignore=())
@@ -442,7 +449,8 @@ CERTIFY = "certify"
 def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     """Return the plan with a new first turn that installs certificates. Hosts that leave the cluster are skipped.
 
-    etcd reads its certificates again for each connection, so no server has to restart.
+    A plan of the kind ``nothing`` becomes ``converge``. If no host needs certificates, the plan is unchanged. etcd
+    reads its certificates again for each connection, so no server has to restart.
 
     :param reasons: why each host needs new certificates, by host.
     """
@@ -460,7 +468,7 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
 
 
 def with_name(desired: Desired, name: str) -> Desired:
-    """Return the desired member with another name, which also appears in its environment."""
+    """Return the desired member with another name, also in ``ETCD_NAME`` and ``ETCD_INITIAL_CLUSTER``."""
     guard = initial_cluster([(name, desired.peer_urls)])
     environment = {**desired.environment, "ETCD_NAME": name, "ETCD_INITIAL_CLUSTER": guard}
     return dataclasses.replace(desired, name=name, environment=environment)

@@ -99,7 +99,7 @@ def plan(
     options: PlanOptions,
     rename: t.Callable[[Desired, str], Desired] = with_name,
 ) -> Plan:
-    """Plan an operation for one cluster.
+    """Return the plan that carries out ``options.operation`` on one cluster.
 
     :param observed: the observation of every desired host.
     :param absent: the hosts that could not be observed.
@@ -128,7 +128,14 @@ def plan(
 
 
 def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
-    """Plan the changes that bring the observed cluster to its desired state, by a bootstrap or cold start if needed."""
+    """Plan the changes that bring the observed cluster to its desired state.
+
+    First checks the host names, paths and data, and selects the proxies. With a quorum, the plan changes the members,
+    and ends with a backup after a change of the minor version. Without a quorum, the plan is a bootstrap or a cold
+    start without the standbys.
+
+    :raises PlanRefused: a check fails.
+    """
     messages = [*earlier_messages, *map(PlanWarning, describe_problems(view.observed, repairs=True))]
     view = ignore_unused_servers(view)
     view = read_member_list(view)
@@ -157,7 +164,13 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
 
 
 def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
-    """Draft the changes to a cluster that has a quorum, and therefore a reliable member list."""
+    """Draft the changes to a cluster that has a quorum, and therefore a reliable member list.
+
+    Finds the starts, restarts, joins and removals, checks that they are safe, and puts them into turns. The draft also
+    updates the fence record, disarms NOSPACE if possible, and cancels a downgrade that is no longer desired.
+
+    :raises PlanRefused: a change is not safe, or no order of the changes keeps the quorum.
+    """
     view, fence_record = share_fence_record(view)
     messages = [*check_lost_members_stay_fenced(view, fence_record), *warn_of_removal_bug(view)]
 
@@ -200,7 +213,13 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
 
 
 def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
-    """Plan a failover, or the rest of an interrupted failover."""
+    """Plan a failover, or the rest of an interrupted failover.
+
+    If the surviving data center already has all votes, the plan is empty, or it converges the surviving hosts if some
+    of them still have data of the old cluster.
+
+    :raises PlanRefused: the other data center is not lost, or the restore or the convergence is refused.
+    """
     datacenter = view.options.failover_to
     view = read_member_list(view)
     survivors = select_survivors(view)
@@ -217,7 +236,12 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
 
 
 def _draft_operation(view: ClusterView) -> Draft:
-    """Draft any operation other than a convergence or a failover."""
+    """Draft the backup, defragmentation, destruction, restore, switchover or usage report that the options ask for.
+
+    If the options list ``keys``, a restore only restores these keys.
+
+    :raises PlanRefused: the hosts are in several clusters, or the operation is refused.
+    """
     operation = view.options.operation
     if operation in (BACKUP, DEFRAGMENT, SWITCHOVER, USAGE) or view.options.keys:
         view = read_member_list(view)

@@ -19,9 +19,11 @@ _EXECUTABLE_TYPES = ("bin_t", "usr_t")
 
 
 def check_policy(desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
-    """Refuse a start that SELinux would prevent or that would harm other services, and note what fapolicyd needs.
+    """Yield the refusals and notes about SELinux and fapolicyd for the start of a server.
 
-    A binary that runs already needs no check.
+    Refuses a container whose WAL directory is next to other files, and a binary whose SELinux type systemd cannot run
+    as a service. Notes how to make fapolicyd trust a release that the collection installs. A binary that runs already
+    needs no check.
     """
     policy = observed.policy
     if policy is None:

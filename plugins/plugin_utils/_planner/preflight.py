@@ -68,7 +68,9 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
 
 
 def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
-    """Refuse data that cannot be read, and unmanaged data that is not known to belong to this cluster.
+    """Refuse data that cannot be read, and unmanaged members that are not healthy.
+
+    An unmanaged member is accepted if it is stopped, and this cluster lists it.
 
     :param exempt: the names of members that are to be replaced or removed, whose data may be damaged. Unreadable data
         only counts as damaged if root has tried to read it and the member is down.
@@ -97,7 +99,8 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
 def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
 
-    Such a server must not be restarted as if the quorum were lost. Servers that are down can be started.
+    Such a server must not be restarted as if the quorum were lost. A server whose health is unknown is only refused if
+    all servers run or if it needs a restart, so that servers that are down can be started.
     """
     all_run = all(view.observed[desired.host].process is not None for desired in view.desired)
     for desired in view.desired:

@@ -122,6 +122,7 @@ class _Machine:
 
     @property
     def groups(self) -> set[Group]:
+        """The groups of all hosts on the machine."""
         return {group for place in self.places for group in place.groups}
 
     @property
@@ -156,10 +157,13 @@ class _Machine:
 def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *, with_tasks: bool = False) -> Reboots:
     """Return the plan for a rolling reboot of the hosts' machines.
 
-    Refusals are part of the result and are not raised.
+    Machines that share a cluster reboot in different turns: first machines whose members are down, then followers, then
+    leaders. The controller is not rebooted; the plan's text has the command for the user. Refusals are part of the
+    result and are not raised. A machine does not reboot if any of its clusters is refused.
 
     :param selected: names of hosts or members, or ``all``. Without names, the machines that need a reboot are selected.
-    :param with_tasks: whether the user has tasks to run for each machine.
+    :param with_tasks: whether the user has tasks to run for each machine. The controller then has a turn for these
+        tasks.
     """
     on_machines: dict[str, list[Place]] = {}
     for place in places:
@@ -201,7 +205,8 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
 def _find_reboot_reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
     """Return why the machine with these hosts reboots, or an empty string if it does not reboot.
 
-    A machine whose member another run has drained always reboots, even if it is not selected.
+    If ``selected`` is empty, the machine reboots if its system needs a reboot. Otherwise it reboots if ``selected`` has
+    ``all``, or the name of one of its hosts or members. A machine whose member another run has drained always reboots.
     """
     reasons = list(on_it[0].observed.system.reboot)
     if any(place.observed.service.away and place.observed.process is None for place in on_it):
@@ -215,7 +220,14 @@ def _find_reboot_reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -
 def _check_group(
     group: Group, order: t.Sequence[_Machine], places: t.Sequence[Place], with_tasks: bool
 ) -> PlanRefused | None:
-    """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can."""
+    """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can.
+
+    The reasons are: a machine runs an etcd server outside this run, the hosts are in several clusters, the quorum would
+    be in danger, or the controller is drained or is the only machine to reboot.
+
+    :param with_tasks: whether the user has tasks for each machine. The quorum check then includes the controller, and
+        the controller may be the only machine.
+    """
     refusals = Refusals(headline=f"{group.title}: nothing was changed")
     machines = [machine for machine in order if group in machine.groups]
     controller = next((machine for machine in machines if machine.by_hand), None)

@@ -48,12 +48,14 @@ class PlanRefused(Refused):
     """The exception for a refused plan. Its text lists the refusals, and ``details["refusals"]`` has them as data."""
 
     def __init__(self, headline: str, refusals: t.Sequence[Refusal]) -> None:
+        """Store the refusals, and join their distinct remedies into the exception's remedy."""
         remedies = dict.fromkeys(refusal.remedy for refusal in refusals if refusal.remedy)
         records = [dataclasses.asdict(refusal) for refusal in refusals]
         super().__init__(headline, remedy=" ".join(remedies), refusals=records)
         self.refusals = tuple(refusals)
 
     def __str__(self) -> str:
+        """Return the headline and a list of reasons, codes and remedies. Consecutive equal remedies appear once."""
         lines = [f"{self.message}:"]
         for refusal, following in zip(self.refusals, [*self.refusals[1:], None]):
             lines.append(f"  * {refusal.reason}. [{refusal.code}]")
@@ -69,6 +71,7 @@ class Refusals:
     """
 
     def __init__(self, cluster: str = "", *, again: bool = False, headline: str = "") -> None:
+        """Start without refusals. With ``again``, the default headline says that nothing *more* was changed."""
         self._headline = headline or refusal_headline(cluster, again=again)
         self._found: dict[Refusal, None] = {}
 
@@ -82,9 +85,11 @@ class Refusals:
         self.raise_if_any()
 
     def extend(self, refusals: t.Iterable[Refusal]) -> None:
+        """Collect the refusals without raising them, and drop duplicates."""
         self._found.update(dict.fromkeys(refusals))
 
     def __contains__(self, subject: str) -> bool:
+        """Return whether a refusal about this subject has been collected."""
         return any(refusal.subject == subject for refusal in self._found)
 
     def raise_if_any(self) -> None:

@@ -17,7 +17,10 @@ from .view import ClusterView
 
 
 def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired]]:
-    """Return the view without the hosts that etcd_remove_members names, and the list of these hosts."""
+    """Return the view without the hosts that etcd_remove_members names, and the list of these hosts.
+
+    A host whose rename is postponed stays in the view.
+    """
     leaving = [
         desired
         for desired in view.desired
@@ -29,7 +32,12 @@ def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired
 def find_removals(
     view: ClusterView, leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> tuple[PendingChanges, list[Message]]:
-    """Return the removals of the members that are named by their host's etcd_name, their own name or their ID."""
+    """Return the removals of the members that are named by their host's etcd_name, their own name or their ID.
+
+    Leaving hosts that are no longer members, but still have a server or its files, are decommissioned. The messages
+    refuse ambiguous names and members whose hosts stay, note names that match no member, and warn that the leaving
+    hosts are still in the inventory.
+    """
     members = view.members or ()
     hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
     named = {*view.options.remove} - {""}
@@ -68,7 +76,10 @@ def find_removals(
 
 
 def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
-    """Return the removal of a member whose host takes part in the run. A healthy voter leaves last."""
+    """Return the step that removes a member and decommissions its host.
+
+    The step is a late removal for a healthy voter, and otherwise an early removal.
+    """
     step = Step(host, "remove", "leaves the cluster", member_id=member.id, remove=member.id, decommission=True)
     if view.is_healthy(host) and not member.is_learner:
         return PendingChanges(late_removals=(step,))
@@ -76,7 +87,13 @@ def _remove_on_own_host(view: ClusterView, member: Member, host: str) -> Pending
 
 
 def _remove_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
-    """Return the removal of a member whose host is not available. A healthy candidate sends the request."""
+    """Return the removal of a member whose host is not available.
+
+    A candidate, preferably healthy, sends the request.
+
+    The step is an early removal if the member has never started or does not answer its peers, and otherwise a hostless
+    removal.
+    """
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
     step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)
     answers = [observed.local for observed in view.observed.values() if observed.local is not None]

@@ -40,8 +40,9 @@ def restart_healthy_members(
 ) -> Forecast:
     """Add a turn for each healthy member among the restarts: learners first, and the leader last.
 
-    Leadership is only transferred to members that neither restart nor leave afterwards. A member only moves to a peer
-    URL once the previous owner of that URL has moved.
+    A restart that would lose the quorum adds a refusal instead, unless downtime is allowed. Leadership is only
+    transferred to members that neither restart nor leave afterwards. A member only moves to a peer URL once the
+    previous owner of that URL has moved.
     """
     leader_id = view.leader_id()
     healthy = [(desired, member) for desired, member in restarts if view.is_healthy(desired.host)]
@@ -63,7 +64,11 @@ def restart_healthy_members(
 
 
 def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
-    """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum."""
+    """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum.
+
+    If downtime is allowed, the restart is added with a warning that writes stop. Another warning is added if the quorum
+    depends on members whose hosts are unreachable.
+    """
     members = tuple(forecast.members.values())
     verdict = gate(members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime)
     if not verdict.passes:
@@ -97,7 +102,7 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Say why a healthy member restarts."""
+    """Return why a healthy member restarts: an adoption, an upgrade, a downgrade or different settings."""
     is_adopted = condition(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
         return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
@@ -107,7 +112,10 @@ def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
 def _make_restart_step(
     view: ClusterView, desired: Desired, member: Member, reason: str, *, transfer_to: tuple[str, ...] = ()
 ) -> Step:
-    """Return the step of a restart. For a server that another tool runs, it lists only changes that have an effect."""
+    """Return the step of a restart that waits for the quorum gate, and updates the listed peer URLs if they differ.
+
+    For a server that another tool runs, the step lists only changes that have an effect.
+    """
     observed = view.observed[desired.host]
     has_keeper = observed.process is not None and observed.process.keeper is not None
     is_unmanaged = condition(observed) == "unmanaged" or has_keeper

@@ -31,9 +31,10 @@ _MIN_REVISION_BUMP = 1_000_000_000
 
 
 def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draft:
-    """Draft a restore: prepare new data while the cluster serves, then restart all members with it together.
+    """Draft a restore: prepare new data while the cluster serves, restart all members with it, and verify the result.
 
-    Absent hosts are left out. Their data belongs to the old cluster, with which the new cluster shares no IDs.
+    The restored cluster has new IDs and a higher revision. Proxies and the hosts in etcd_remove_members are left out.
+    So are absent hosts: their data belongs to the old cluster, with which the new cluster shares no IDs.
 
     :param is_first_failover: whether the members have been standbys until now.
     :raises PlanRefused: there is no suitable snapshot, or data would be lost without the user's consent.
@@ -83,7 +84,7 @@ def check_source(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
-    """Return the step in which a host makes the snapshot available.
+    """Return the step in which the source's host, or else the first host, makes the snapshot available.
 
     :param destination: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to the controller.
     """
@@ -160,7 +161,11 @@ def _restart_with_new_data(view: ClusterView, new_ids: t.Mapping[str, str]) -> T
 
 
 def _compute_revision_bump(view: ClusterView) -> int:
-    """Return by how much the restore raises the revision, so that clients never see it decrease."""
+    """Return by how much the restore raises the revision, so that clients never see it decrease.
+
+    The result is ``_MIN_REVISION_BUMP`` plus the greater of two numbers: the revisions that could have been written
+    since the snapshot, and the revisions by which the running cluster is ahead of the snapshot.
+    """
     source = view.options.source
     age_seconds = max(max(observed.clock for observed in view.observed.values()) - source.time, 0)
     # After several restores, the cluster may be further ahead than the age of the snapshot suggests.
@@ -178,9 +183,11 @@ def _find_preceding_id(view: ClusterView) -> str:
 
 
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse to replace data that is newer than the snapshot, unless the user accepts the loss.
+    """Yield the refusals and warnings about data that a restore would lose.
 
-    Check mode changes nothing, so it only warns of what would be refused.
+    The risks from ``_find_risks`` are refusals, but only warnings in check mode or with etcd_allow_data_loss. A restore
+    from a member's data is always refused while a voter is healthy. Absent hosts cause warnings that they are left out,
+    and that they may have a later backup.
     """
     if view.options.source.kind == "data" and view.healthy_voters():
         yield Refusal.of("quorum-present", view.options.cluster)
@@ -203,7 +210,11 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
-    """Yield the refusals that etcd_allow_data_loss overrides."""
+    """Yield the refusals that etcd_allow_data_loss overrides.
+
+    A snapshot would replace the data of a running cluster, or data on the disks that may be newer. Or a majority of the
+    hosts is absent.
+    """
     if view.options.source.kind != "data":
         newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
         if view.healthy_voters():

@@ -78,6 +78,10 @@ def _read_server_view(observed: ObservedHost) -> _View | None:
 def _is_one_cluster(first: _View, second: _View, homes: t.Container[frozenset[str]]) -> bool:
     """Return whether two servers may be in one cluster.
 
+    The servers must have the same cluster ID, and list each other or report the same leader. Servers with the same
+    member ID must have equal member lists; a single member must also be listed with peer URLs that are in ``homes``. A
+    server that is not in its own list counts as part of the cluster, unless the cluster ID is a default ID.
+
     Hosts are not observed at the same instant, so members or the leader may have changed in between.
     """
     if first.cluster_id != second.cluster_id:

@@ -117,7 +117,10 @@ def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[M
 
 
 def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse ports that are in use, and addresses that no network interface has."""
+    """Refuse ports that are in use, and addresses that no network interface has.
+
+    The addresses and ports on which the running server already listens are not checked.
+    """
     wanted = listen_addresses(desired.unit, desired.environment)
     if observed.process is not None:
         current = listen_addresses(observed.files.unit or "", observed.process.environment)

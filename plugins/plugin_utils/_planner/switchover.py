@@ -28,7 +28,10 @@ from .view import ClusterView
 def draft_switchover(view: ClusterView) -> Draft:
     """Draft a rolling restart of the standbys with their new settings, and then one step that moves all votes.
 
-    :raises PlanRefused: the cluster has no quorum, or the standby data center is not ready.
+    The draft has no turns if the data center already has all votes.
+
+    :raises PlanRefused: the cluster has no quorum, the standby data center is not ready, or a member runs a release
+        that may not start again after a member removal.
     """
     datacenter, members = view.options.switchover_to, view.members
     if not members:

@@ -16,7 +16,10 @@ _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
 
 
 def plan_text(plan: Plan, warnings: t.Sequence[str] = (), *, diff: bool = False) -> str:
-    """Format a plan with its changes, key by key. The changes of a first start are only shown with ``diff``."""
+    """Format a plan: a title with its notes, the ``warnings``, and each turn with its steps and their changes.
+
+    The forecasts in ``plan.later`` are included. The changes of a first start are only shown with ``diff``.
+    """
     title = f"cluster {plan.cluster}: " + ("nothing to do" if not plan.turns else plan.kind)
     lines = [title + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]

@@ -66,8 +66,12 @@ def plan_steps(
 ) -> Plan:
     """Return the plan for the first step of an upgrade, with forecasts of the later steps in ``Plan.later``.
 
+    In an upgrade over several steps, each step that upgrades members begins with a backup, and the plan's title lists
+    the versions. If the run has already changed the cluster (``options.again``), the later steps are checked but not
+    returned.
+
     :param steps: the desired members at each step. With a single step, the result is an ordinary plan.
-    :raises PlanRefused: any of the steps is refused.
+    :raises PlanRefused: any of the steps is refused, or there are several steps and a listed member cannot be upgraded.
     """
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
@@ -114,9 +118,10 @@ def _check_missing_members(
     absent: t.Sequence[AbsentHost],
     options: PlanOptions,
 ) -> t.Iterator[Refusal]:
-    """Yield a refusal for each listed member that this run cannot upgrade.
+    """Yield a refusal for each listed member that is absent, drained or not in the inventory, and is not removed.
 
-    Such a member would keep the cluster version from advancing, and the second step would fail.
+    This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
+    fail.
     """
     why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
     away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}

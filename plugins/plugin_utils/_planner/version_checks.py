@@ -30,7 +30,10 @@ from .view import ClusterView
 
 
 def find_agreed_versions(view: ClusterView) -> AgreedVersions:
-    """Return the newest versions that healthy members report. A member that lags reports older versions."""
+    """Return the highest cluster version, and the target of a downgrade, that healthy members report.
+
+    A member that lags reports an older cluster version. Each value is ``None`` if no member reports it.
+    """
     clusters, targets = [], []
     for observed in view.observed.values():
         local = observed.local
@@ -56,7 +59,13 @@ def forgets_promotions(view: ClusterView) -> bool:
 def check_version_changes(
     view: ClusterView, hosts: t.Sequence[Desired], *, has_quorum: bool
 ) -> tuple[dict[str, VersionPath], list[Message]]:
-    """Return what each allowed version change requires, by host, and the notes and refusals for these hosts."""
+    """Return what each allowed version change requires, by host, and the notes and refusals for these hosts.
+
+    Hosts without data, or without a known change of version, are skipped.
+
+    :param has_quorum: whether the cluster has a quorum. Without a quorum, a change that needs a raft snapshot is
+        refused.
+    """
     agreed = find_agreed_versions(view)
     paths: dict[str, VersionPath] = {}
     messages: list[Message] = []
@@ -115,7 +124,16 @@ def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
 def _find_obstacle(
     view: ClusterView, desired: Desired, before: Version, path: VersionPath, *, has_quorum: bool
 ) -> VersionPath | None:
-    """Return a refused path if the state of the member or the cluster prevents a change that etcd itself allows."""
+    """Return a refused path for a version change that etcd itself allows, or ``None`` if nothing prevents the change.
+
+    The obstacles are:
+
+    * authentication is enabled, and the change is between 3.4 and a later version
+    * the v2 API is enabled, and the new version no longer has it
+    * a raft snapshot is needed, but the server is unmanaged, the cluster has no quorum, or the host has lost an address
+      of the previous configuration
+    * a downgrade must be enabled, but the server is down
+    """
     observed, after = view.observed[desired.host], Version.parse(desired.version)
     if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):
         return VersionPath("upgrade-with-authentication")

@@ -72,7 +72,11 @@ def restart_reason(desired: Desired, observed: ObservedHost) -> str:
 def version_path(
     before: Version, after: Version, agreed: AgreedVersions, data: ObservedData, *, allow_downgrade: bool = False
 ) -> VersionPath:
-    """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code."""
+    """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code.
+
+    A change within a minor version needs nothing. An upgrade is refused if it skips a minor version, if ``before`` is
+    older than the floor of the new version, or because of v2 data. For downgrades, see ``_find_downgrade_path``.
+    """
     if before[:2] == after[:2]:
         return VersionPath()
     if after[0] != before[0] or after[1] > before[1] + 1:
@@ -88,7 +92,12 @@ def version_path(
 def _find_downgrade_path(
     before: Version, after: Version, agreed: AgreedVersions, *, allow_downgrade: bool
 ) -> VersionPath:
-    """Return what a downgrade to an older minor version requires, or the code of its refusal."""
+    """Return what a downgrade to an older minor version requires, or the code of its refusal.
+
+    Reverting an unfinished upgrade needs nothing. Any other downgrade is refused if it skips a minor version, if its
+    target is too old, if the cluster version is unknown, or if it is neither allowed nor has begun. From 3.6 on, the
+    cluster's downgrade must be enabled first.
+    """
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:
         return VersionPath()  # an unfinished upgrade may be reverted
@@ -104,7 +113,11 @@ def _find_downgrade_path(
 
 
 def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
-    """Return whether an upgrade needs a raft snapshot first, or the code of its refusal because of v2 data."""
+    """Return a path with the raft index that a snapshot must cover before an upgrade, or with a refusal code.
+
+    An upgrade to a version before 3.6 needs nothing. Other upgrades are refused if the WAL was not checked, and an
+    upgrade to 3.6 also if the data has v2 keys or v2 writes.
+    """
     if after[:2] < MINOR_WITHOUT_V2_KEYS:
         return VersionPath()
     if data.v2_index is None:

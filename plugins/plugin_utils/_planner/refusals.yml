@@ -7,9 +7,8 @@ Backups and restores:
   data-would-be-lost:
     page: |
       The cluster, or the disk of a stopped member, may have newer data than the snapshot, and the restore would discard
-      that data. If the cluster is running, the message says how many revisions would be lost, if that is known. To
-      restore the snapshot anyway, add `-e etcd_allow_data_loss=true`. A dry run with `--check` does not need this
-      option.
+      that data. For a running cluster, the message usually says how many revisions would be lost. To restore the
+      snapshot anyway, add `-e etcd_allow_data_loss=true`. A dry run with `--check` does not need this option.
     revisions:
       reason: the cluster is running at revision {revision}, and {lost} would be lost
       remedy: To restore anyway, add -e etcd_allow_data_loss=true.
@@ -30,17 +29,19 @@ Backups and restores:
 
   snapshot-missing:
     page: |
-      `etcd_restore=latest` found no snapshot of the cluster, neither on the hosts nor next to the inventory. Set
-      `etcd_restore` to the path of a snapshot file, to `restic` or to `survivors`.
+      `etcd_restore=latest` found no snapshot of the cluster, neither on the hosts nor next to the inventory.
+      [Choose another source](disaster.md#choose-the-backup) in `etcd_restore`: the path of a snapshot file, `restic`
+      for the restic repository, or `survivors` for the data that remains on the members' disks.
 
       If there are backups of other clusters with the same name, or if the run cannot determine which backups belong to
       this cluster, the message lists the clusters with their IDs. Choose a cluster by its ID:
       `etcd_restore=latest@2ae5f1c40c3ad4e5`.
 
-      After a cluster has been recreated, you need the ID to restore a backup of the previous cluster. While the
-      recreated cluster is still new, you also need the ID for its own backups, because it may be
-      [an empty cluster](disaster.md#an-empty-cluster-was-started-on-the-new-machines) that was started by mistake after
-      a disaster.
+      A cluster that was created again under the same name has a new cluster ID. To restore a backup of the previous
+      cluster, give the previous ID in `etcd_restore=latest@ID`. While the new cluster is
+      [young](ownership.md#several-clusters-with-the-same-name), even its own backups need an explicit ID, because it
+      may be [an empty cluster](disaster.md#an-empty-cluster-was-started-on-the-new-machines) that was started by
+      mistake after a disaster.
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
       remedy: >-
@@ -143,9 +144,9 @@ Variables:
 
   installed-version-differs:
     page: |
-      The installed binary or package has a different version than `etcd_version`. The run does not start it, because a
-      newer etcd may make a rollback impossible. Set `etcd_version` to the installed version, or install the desired
-      version.
+      The installed binary or package has a different version than `etcd_version`. The run does not start that binary,
+      because a newer etcd may change the data so that the previous version can no longer read it. Set `etcd_version` to
+      the installed version, or install the desired version.
     reason: "{program} is {installed}, but {version} is desired"
     remedy: >-
       Set etcd_version to {installed}, or install {version}. To let the collection install it, set etcd_install to
@@ -166,16 +167,17 @@ Variables:
 
   drop-in-overrides-unit:
     page: |
-      A systemd drop-in sets `ExecStart`, or sets etcd environment variables that the unit does not set, so etcd would
-      not run with the desired settings. Move these settings to `etcd_settings`. Drop-ins may contain other options.
+      A systemd drop-in for etcd's unit overrides `ExecStart` or adds `ETCD_*` environment variables, so etcd would run
+      with other settings than the inventory has. Move these settings from the drop-in to `etcd_settings`. Other systemd
+      options can stay in the drop-in.
     reason: "drop-ins on {subject} override the unit {service}: {overrides}"
     remedy: Remove these lines from the drop-in, and put etcd's settings into etcd_settings.
 
   port-taken:
     page: |
       Another process uses a port that a server needs. Stop and disable that process (`systemctl disable --now UNIT`),
-      or choose other ports with `etcd_client_port` and `etcd_peer_port`. If the process is this member, running under a
-      different unit name, set `etcd_service` to that name.
+      or choose other ports with `etcd_client_port` and `etcd_peer_port`. If the process is the etcd member that you
+      want to manage, and only its unit has a different name, set `etcd_service` to that name.
     reason: "{subject}: {conflict}"
     remedy: >-
       Stop and disable the process that uses the port (systemctl disable --now UNIT), or set {settings}. If the process
@@ -221,9 +223,9 @@ Variables:
 
   member-kept-and-removed:
     page: |
-      `etcd_remove_members` names a member whose host stays in the inventory under another `etcd_name`. To remove the
-      member, take its host out of the inventory, or restore the previous `etcd_name`. To rename the member, leave
-      `etcd_remove_members` empty.
+      `etcd_remove_members` names a member whose host stays in the inventory under another `etcd_name`. The run cannot
+      tell whether you want to remove the member or rename it. To remove the member, take its host out of the inventory,
+      or restore the previous `etcd_name`. To rename the member, leave `etcd_remove_members` empty.
     same-name:
       reason: >-
         member {subject} ({member_id}) is in etcd_remove_members, but it runs on {host}, which stays in the cluster as
@@ -240,8 +242,9 @@ Variables:
   name-ambiguous:
     page: |
       A name in `etcd_remove_members` matches several members. To remove a member that has no host in the inventory, use
-      its member ID instead of its name. If all these members have hosts, run once without `etcd_remove_members`, which
-      renames each member to the `etcd_name` of its host.
+      its member ID instead of its name. If all these members have hosts, first run `quorum.etcd.site` without
+      `etcd_remove_members`. That run renames each member to the `etcd_name` of its host, and you can then remove the
+      member by its new name.
     without-host:
       reason: "{count} members have the name {subject} (etcd_remove_members): {details}"
       remedy: "To remove the member that has no host in the inventory, use its ID: -e etcd_remove_members={member_id}."
@@ -252,12 +255,13 @@ Variables:
 Hosts:
   hosts-missing:
     page: |
-      A host is unreachable or excluded from the run. Bootstrapping or destroying a cluster needs all of its hosts, and
-      a cold start needs enough hosts for a quorum. Make the host available, and run without `--limit` and without a
-      `serial` that is smaller than the cluster. If the host no longer exists, remove it from the inventory.
+      A host that the run needs is unreachable or excluded from the run. Creating or destroying a cluster needs all of
+      its hosts. Starting a cluster whose members are down needs enough hosts for a quorum. Make the host reachable, and
+      run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the host no longer exists, remove
+      it from the inventory.
 
-      A restore is refused if a majority of the hosts is missing, because these hosts may still serve clients. Make sure
-      that their servers are stopped, and add `-e etcd_allow_data_loss=true`.
+      A restore is refused if a majority of the hosts is missing, because these hosts may still serve clients. To
+      restore anyway, make sure that etcd is stopped on the missing hosts, and add `-e etcd_allow_data_loss=true`.
     destroy:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
@@ -287,12 +291,14 @@ Hosts:
   members-not-observable:
     page: |
       The servers are running, but they reject the run's requests, for example because a certificate has expired. The
-      cluster may be healthy, so the run does not restart anything. Install valid certificates, and set `etcd_auth_user`
-      if [authentication](authentication.md) is enabled. If you know that the cluster is down, run `quorum.etcd.stop`
-      first.
+      cluster may be healthy, so the run does not restart anything. Install valid certificates. If
+      [authentication](authentication.md) is enabled, set `etcd_auth_user` and `etcd_auth_password` to a user with the
+      etcd role `root`. If you know that the cluster is down anyway, stop its servers with `quorum.etcd.stop`, so that
+      the next run can start them again.
 
-      If the server certificate is not signed by the CA in `trusted-ca-file`, or cannot be used as a client certificate,
-      configure [the files with which runs connect](certificates.md#separate-cas-for-servers-and-clients).
+      By default, a run connects to a member with that member's own certificate and `trusted-ca-file`. This fails if
+      another CA has signed the server certificate, or if the certificate is not valid for client authentication. In
+      these cases, [give the run other files to connect with](certificates.md#separate-cas-for-servers-and-clients).
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -325,8 +331,8 @@ Hosts:
       Hosts with the same `etcd_cluster_name` belong to different clusters. If that is intended, give each cluster its
       own name. Otherwise this is a split brain, which can follow a [restore](disaster.md) during which some members
       were unreachable. Choose the cluster to keep, and list all members of the other clusters in
-      `-e etcd_replace_members=NAME,…`. The run stops their servers, moves their data aside, and adds them to the
-      cluster that you keep.
+      `-e etcd_replace_members=NAME,…`. The run stops their servers, renames their data directories, and adds them to
+      the cluster that you keep.
 
       Separate clusters can have the same cluster ID, for example if `etcdutl snapshot restore` was run without options
       on each host. The message then shows the revision of each cluster. A higher revision only means that a cluster has
@@ -352,8 +358,9 @@ Hosts:
       machine is reused while it is still a member of another cluster. In that case, first remove its member by running
       with the inventory of the other cluster.
 
-      If the new host really should join this cluster, add the hosts of the missing members to the inventory, or confirm
-      the join with `-e etcd_replace_members=NAME`.
+      If the new host really should join a cluster whose members are mostly missing from the inventory, add the hosts of
+      these members to the inventory. Alternatively, confirm the join with `-e etcd_replace_members=NAME`, where `NAME`
+      is the new host's `etcd_name`.
     reason: >-
       {subject} would join the cluster of {here}, but most members of that cluster are missing from this inventory:
       {others}
@@ -376,9 +383,9 @@ Hosts:
 
   machine-runs-ansible:
     page: |
-      A run cannot reboot the Ansible controller, because that would end the run. The run is refused if the controller
-      is the only machine to reboot, or if its member is already drained for a reboot. Reboot the controller yourself
-      with the command in the message.
+      A run cannot reboot the Ansible controller, because that would end the run. Normally, the run reboots the other
+      machines and skips the controller. It is refused if the controller is the only machine to reboot, or if the member
+      on the controller is already stopped for a reboot. Reboot the controller yourself with the command in the message.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
@@ -462,12 +469,12 @@ Data:
 
   data-of-another-member:
     page: |
-      The host has the data of another member or another cluster. To move that data aside and let the host join as a new
-      member, run with `-e etcd_replace_members=NAME`.
+      The host has the data of another member or another cluster. To let the host join as a new member, run with
+      `-e etcd_replace_members=NAME`. The run keeps the old data in a renamed directory.
 
-      The data may belong to a cluster that was restored more recently than the running cluster, for example after a
-      failover to [another data center](datacenters.md) that has been unreachable since. In that case, the message also
-      says how to keep the newer cluster.
+      The host's data may come from a more recent restore or failover than the data of the running cluster. For example,
+      you failed over to the host's [data center](datacenters.md), that data center then became unreachable, and the old
+      cluster started again. In that case, the message also says how to keep the newer data.
     listed:
       reason: >-
         {subject} has the data of member {member_id} of cluster {cluster_id} in {path}, but {name} is listed as {listed}
@@ -496,8 +503,8 @@ Data:
   data-copied:
     page: |
       Two hosts have the data of the same member, for example because one host was cloned from a disk image of the
-      other. Only one of the two may ever run. To move the copy aside and let its host join as a new member, run with
-      `-e etcd_replace_members=NAME`.
+      other. Only one of the two may ever run. Name the host that has the copy in `-e etcd_replace_members=NAME`. The
+      run renames the copied data directory, and lets that host join as a new member.
     replaceable:
       reason: >-
         {other} and {subject} both have the data of member {member} ({member_id}): one is a copy, and only one may ever
@@ -538,8 +545,9 @@ Data:
 
   first-start-differs:
     page: |
-      An interrupted bootstrap has left data that does not match the inventory. Restore the previous list of hosts,
-      their addresses and `etcd_bootstrap_token`, and run again.
+      The first start of the cluster was interrupted, and the inventory has changed since. The data that some members
+      have already written no longer matches the inventory. Change the hosts, their addresses and `etcd_bootstrap_token`
+      back to their previous values, and run again.
     reason: >-
       {subject} has data from an interrupted bootstrap in {path} that does not match the variables: it is member
       {member_id} of cluster {cluster_id}{token}
@@ -644,9 +652,10 @@ Adopting a cluster:
 
   unmanaged-member-down:
     page: |
-      A host has the data of an unmanaged server that is stopped, unhealthy or cannot be queried, so the run cannot
-      determine how the server is configured. To adopt the server, start it, and set `etcd_service` to the name of its
-      unit. If you do not want to adopt it, set another `etcd_data_dir`, or move the data aside.
+      A host has the data of an etcd server that the collection did not set up. That server is stopped, is unhealthy or
+      cannot be queried, so the run cannot determine how it is configured. To [adopt](takeover.md) the server, start it,
+      and set `etcd_service` to the name of its unit. To set up a new server instead, set another `etcd_data_dir`, or
+      rename the existing data directory.
     data:
       reason: "{subject} has the data of a member in {path}, but its server does not run"
       remedy: Start it ({command}). If it is no longer a member, leave the host out.
@@ -668,12 +677,13 @@ Adopting a cluster:
 
   adoption-differs:
     page: |
-      The name, URLs, directories or owner of an unmanaged member differ from the inventory. Set the variables to the
-      member's current values ([how to adopt a cluster](takeover.md)). The address may only differ on a reinstalled
-      machine that still has its data.
+      The run would adopt a member that another tool has set up, but the member's name, URLs, directories or file owner
+      differ from the inventory. Set the variables to the member's current values
+      ([how to adopt a cluster](takeover.md)). A new address is accepted only if the member is down and its host no
+      longer has the old address, as after a reinstallation that kept the data.
 
-      This code is also used if the supervisor of a [member in a container](takeover.md#members-in-containers) is set up
-      in a way that prevents the adoption. The message then says what to change.
+      This code is also used if a [member runs in a container](takeover.md#members-in-containers), and its setup in
+      Docker, Podman or the kubelet prevents the adoption. The message then says what to change.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
 
@@ -687,8 +697,9 @@ Adopting a cluster:
   local-cluster-in-use:
     page: |
       The host runs an etcd server that contains keys and only listens on localhost, such as the server that Debian's
-      package starts. Other members cannot join it. Save the keys that you need, stop the server, move its data aside,
-      and run again. Alternatively, adopt the server as a single-member cluster with `etcd_address: localhost`.
+      package starts. Other members cannot join it. Save the keys that you need, stop the server, rename its data
+      directory, and run again. Alternatively, adopt the server as a single-member cluster with
+      `etcd_address: localhost`.
     reason: >-
       {subject} already runs a separate etcd at localhost that has been written to, and other members could not reach it
       there (data in {path})
@@ -699,8 +710,9 @@ Adopting a cluster:
 
   adoption-before-upgrade:
     page: |
-      This upgrade needs a raft snapshot first, which the collection can only trigger on a server that it manages. Adopt
-      the cluster with its current version, and upgrade it in a second run.
+      The run would [adopt](takeover.md) and upgrade a cluster at once. This upgrade needs a raft snapshot first, to
+      replace WAL entries that the new version cannot read. The collection can trigger that snapshot only on a server
+      that it already manages. Adopt the cluster with its current version, and upgrade it in a second run.
     reason: >-
       {subject} is not managed by this collection yet, and the upgrade to {new} needs a raft snapshot first, which only
       a managed server can take
@@ -738,9 +750,10 @@ Members that join, move or leave:
 
   learner-limit-unknown:
     page: |
-      Standby members join as learners, so every existing member must allow more than one learner. A member that allows
-      only one would silently have a shorter member list than the others. The run could not observe some members, so it
-      does not know their limit. Make their hosts available, and run again.
+      [Standby members](datacenters.md) join as learners, so every existing member must be configured to allow more than
+      one learner. A member with etcd's default limit of one would silently omit the other learners from its member
+      list. The run could not reach some members, so it does not know their limit. Make their hosts available, and run
+      again.
     reason: "{subject} cannot join as a standby yet: {members} could not be observed, and may allow only one learner"
     remedy: Make its host available, so that the member can restart with a higher limit, and run again.
 
@@ -767,10 +780,11 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      A member that was lost in a failover can only detect the failover by contacting a member whose address it knows.
-      This run would remove or move the last of these members, so the lost data center would serve clients again when it
-      returns: a split brain. Let the lost members rejoin first. If they are permanently gone, erase their data and list
-      them in `etcd_remove_members`.
+      When a lost data center returns after a failover, its members contact the other members at the addresses that they
+      remember, learn of the failover, and stop. This run would remove or move the last member that is still at such an
+      address. The lost members would then serve clients again when they return, which is a split brain.
+      [Let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns) first. If they are permanently
+      gone, erase their data and list them in `etcd_remove_members`.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses
@@ -782,8 +796,8 @@ Members that join, move or leave:
     page: |
       `quorum.etcd.failover` is only for a cluster whose primary data center is lost. While the cluster has a quorum,
       use `quorum.etcd.switchover`, which loses no writes. If only the link between the two data centers is broken,
-      first stop the members of the primary data center. If the failover can reach their hosts, it then keeps all of
-      their writes.
+      first stop the members of the primary data center. The failover then keeps all of their writes, provided that
+      Ansible can reach their hosts.
 
       A failover is also refused if `--limit` or `serial` excludes hosts, because these hosts may still serve clients.
     quorum:
@@ -825,9 +839,10 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      During the rolling restart, some members could not connect to each other. Either the peer URLs would change
-      between http and https, or `etcd_settings` lacks the certificates that the members currently use. Restore the
-      previous settings, or [move to TLS in two runs](certificates.md#move-a-running-cluster-to-tls).
+      The new settings would keep the restarted members from connecting to the members that have not restarted yet.
+      Either the peer URLs would change between `http` and `https` in a single run, or `etcd_settings` lacks the
+      certificates that the members currently use. Restore the previous settings, or
+      [move to TLS in two runs](certificates.md#move-a-running-cluster-to-tls).
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -863,7 +878,8 @@ Members that join, move or leave:
       A member must restart, but the cluster would lose its quorum without that member. Start the members that are down,
       or set `etcd_allow_downtime: true`. The cluster then accepts no writes until the restarted member is healthy.
 
-      A reboot can take a long time, so a machine is only rebooted while all other members are healthy.
+      For `quorum.etcd.reboot`, a quorum is not enough. A reboot can take a long time, so the playbook reboots a machine
+      only while all other members are healthy.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
@@ -882,8 +898,9 @@ Versions:
       etcd can only change by one minor version at a time. Set `etcd_version` to a release of the next minor version,
       and repeat until you reach the target.
 
-      With `etcd_install: release`, one run of `quorum.etcd.site` upgrades through all intermediate versions. This does
-      not apply to downgrades, to restores, or to `etcd_install: package` and `existing`.
+      With the default `etcd_install: release`, one run of `quorum.etcd.site` upgrades through all intermediate versions
+      by itself. You therefore see this refusal for downgrades, for restores, and with `etcd_install: package` or
+      `existing`.
     up:
       reason: "{subject}: etcd cannot go from {before} to {after} in one step"
       remedy: >-
@@ -898,9 +915,9 @@ Versions:
   member-not-upgraded:
     page: |
       An [upgrade over several minor versions](upgrades.md#over-several-minor-versions) needs all members, but a member
-      is unreachable, excluded from the run, missing from the inventory, or drained for a reboot. Make the member
-      available, and run for all hosts at the same time, without `--limit` and `serial`. If the member is permanently
-      gone, remove it.
+      is unreachable, excluded from the run, missing from the inventory, or stopped for a reboot. Make the member
+      available, and run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the member is
+      permanently gone, remove it.
     reason: "{subject} would not be upgraded, because {reason}, and would block the second step of the upgrade"
     remedy: >-
       Bring it back, and run for all hosts of the cluster at once. If the member is permanently gone, remove it:
@@ -908,9 +925,10 @@ Versions:
 
   release-too-old:
     page: |
-      An upgrade to 3.6 must start from 3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run installs such
-      a release first automatically, unless `etcd_upgrade_through` names an older release, or the collection does not
-      install etcd. Upgrade to the required release first.
+      An upgrade to 3.6 must start from 3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run normally
+      upgrades to such a release first by itself. It cannot do so if `etcd_upgrade_through` names an older release, or
+      with `etcd_install: package` or `existing`. Correct `etcd_upgrade_through`, or upgrade to the required release in
+      a separate run.
     reason: "{subject}: an upgrade to {new} must start from {floor} or newer, not from {before}"
     remedy: First upgrade to {floor} or a newer release of {old}, with etcd_upgrade_through or etcd_version.
 
@@ -959,9 +977,9 @@ Versions:
 
   address-before-upgrade:
     page: |
-      The upgrade needs a raft snapshot, which the current version must take with its current configuration. That
-      configuration no longer works, because the machine has a new address. First change the address without changing
-      the version, and then upgrade.
+      The run would change a member's address and upgrade it at once. Before this upgrade, the member must run with its
+      current version and configuration to take a raft snapshot. That configuration no longer works, because the machine
+      has a new address. First change the address without changing the version, and then upgrade.
     reason: >-
       {subject}: the upgrade to {new} needs a raft snapshot first, but {before}, which must take it, can no longer
       listen on {addresses}
@@ -969,8 +987,9 @@ Versions:
 
   log-not-checked:
     page: |
-      The WAL was not searched for entries that the new version cannot read. Set the option `version` of the module
-      `quorum.etcd.server_info` to the new version.
+      Before an upgrade to 3.6 or newer, the module `quorum.etcd.server_info` must search each member's WAL for entries
+      that the new version cannot read. The result of that search is missing. If you call the module yourself, set its
+      option `version` to the new version.
     reason: "{subject}: the WAL in {path} was not checked for compatibility with {new}"
     remedy: Pass the desired version to the module quorum.etcd.server_info.
 
@@ -995,14 +1014,16 @@ Versions:
   v2-api-enabled:
     page: |
       A member still runs with `enable-v2`, and v2 requests would crash the members that already run the new version.
-      First set `enable-v2` to false on all members and run with 3.5. Then upgrade.
+      First set `enable-v2: false` in `etcd_settings`, and run `quorum.etcd.site` with `etcd_version` still at 3.5. Then
+      upgrade in a second run.
     reason: "{subject} runs with enable-v2, and v2 requests crash members that run {new}"
     remedy: First set etcd_version to {before}, take enable-v2 out of etcd_settings, and run. Then upgrade.
 
   upgrade-with-authentication:
     page: |
       etcd does not support an upgrade from 3.4 to 3.5, or a downgrade from 3.5 to 3.4, while authentication is enabled.
-      Restore the previous `etcd_version`, and [disable authentication](authentication.md#disable-authentication) first.
+      Restore the previous `etcd_version`, and
+      [disable authentication for the version change](authentication.md#upgrade-from-etcd-34-with-authentication).
     reason: "{subject}: etcd does not support a change from {before} to {after} with authentication enabled"
     remedy: >-
       First run with the previous etcd_version and -e etcd_auth=false. Then change the version with -e etcd_auth=false
@@ -1016,10 +1037,12 @@ TLS:
       and set the final value ([details](tls.md#enable-tls-on-a-running-cluster)).
 
       The run is also refused if clients use TLS without a client certificate, and the members would start to require
-      client certificates (mTLS). Give each application a certificate, and run once with `-e etcd_allow_downtime=true`.
+      client certificates (mTLS). First give each application a certificate. Then run once with
+      `-e etcd_allow_downtime=true` to confirm the change, because the run cannot see which clients have a certificate.
 
-      An adoption is refused if other containers are connected to etcd by the name or address of its container. Publish
-      the client port at an address of the host, and change these containers to that address first.
+      The [adoption of a member in a container](takeover.md#members-in-containers) is refused while other containers
+      connect to the name or address of that container, because the adoption replaces the container with a systemd
+      service. Publish the client port at an address of the host, and change these containers to that address first.
     mode:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
@@ -1039,13 +1062,14 @@ TLS:
 
   authority-missing:
     page: |
-      The members trust a CA that is not in `etcd_tls_dir`, or another controller has started to create the cluster.
-      Copy the directory from the controller that set up the cluster, or point `etcd_tls_dir` to it. AWX and CI jobs
-      that start from a fresh checkout can pass the contents of the files in
-      [`etcd_tls_authorities`](tls.md#the-ca-directory).
+      The members trust a CA that is missing from this controller's CA directory (`etcd_tls_dir`), or another controller
+      has started to create the cluster with its own CAs. Copy the CA directory from the controller that set up the
+      cluster, or point `etcd_tls_dir` to it. AWX and CI jobs that start from a fresh checkout can pass the contents of
+      the files in [`etcd_tls_authorities`](tls.md#the-ca-directory).
 
-      If the directory is lost, run once with `-e etcd_tls_new_authority=true`. If a different directory, such as an old
-      copy, is at that path, move it aside first.
+      If the cluster's CA directory is lost, [create new CAs](tls.md#rotate-the-ca) by running once with
+      `-e etcd_tls_new_authority=true`. If `etcd_tls_dir` contains other CAs, such as an outdated copy, rename that
+      directory first.
 
       If another tool has issued the members' certificates, either leave `etcd_tls` unset to keep them, or
       [replace them](tls.md#replace-certificates-of-another-tool).

@@ -185,7 +185,7 @@ def observe(
     if unhealthy and data.initialised:
         state, data = _with_logged_causes(service, state, data)
     if process is None and data.initialised:
-        free = min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
+        free = _measure_free_bytes(data)
         database = os.path.join(data.path, "member", "snap", "db")
         size = os.path.getsize(database) if os.path.isfile(database) else 0
         data = dataclasses.replace(data, held=_datadir.is_database_locked(data.path), free=free, size=size)
@@ -235,6 +235,14 @@ def observe(
         wal_neighbours=_wal_neighbours(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
     )
+
+
+def _measure_free_bytes(data: ObservedData) -> int | None:
+    """Return the free space on the fuller of the disks of the data and the WAL, or ``None`` if it is unknown."""
+    try:
+        return min(shutil.disk_usage(place).free for place in (data.path, data.wal_path or data.path))
+    except OSError:  # only the owner may enter the data directory
+        return None
 
 
 def _observe_clients(

@@ -398,6 +398,12 @@ def test_location_of_data_in_the_unit_of_a_package(tmp_path: Path, instance: Ins
 # --- what may not be read -----------------------------------------------------------------------------------------
 
 
+def test_the_free_space_of_unreadable_data_is_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
+    unreadable = ObservedData(instance.data_dir, f"{instance.data_dir}/member/wal", "initialised", problem="Denied.")
+    monkeypatch.setattr(_observe, "_observe_data", lambda *_arguments, **_options: unreadable)
+    assert observe(instance, run=no_command, connect=no_server).data.free is None
+
+
 def test_unreadable_file_counts_as_empty(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     Files(instance.config_dir).write_bootstrap({"ETCD_INITIAL_CLUSTER": "a=b"})
     read = Files.read

@@ -610,6 +610,7 @@ class Files:
             AWAY,
             ENVIRONMENT,
             BOOTSTRAP,
+            COMMAND,
             ETCDCTL,
             RELEASE,
             CONTAINER,

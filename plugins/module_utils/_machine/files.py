@@ -140,7 +140,7 @@ def write_atomically(path: str, content: str | bytes, mode: int, *, errors: str 
             file.write(content if isinstance(content, bytes) else content.encode(errors=errors))
             os.fchmod(file.fileno(), mode)
         move_atomically(temporary, path)
-    except OSError:
+    except (OSError, UnicodeError):
         remove_file(temporary)
         raise
 

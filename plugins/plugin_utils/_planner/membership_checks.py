@@ -47,7 +47,7 @@ def check_learner_limit(
     if unknown and len(learners) < 2 <= len(learners) + len(new_standbys):
         yield Refusal.of("learner-limit-unknown", ", ".join(new_standbys), members=", ".join(unknown))
     limit = min(limits.values(), default=1)
-    if len(learners) >= limit and any(step.add == "learner" for step in changes.joins):
+    if learners and len(learners) >= limit and any(step.add == "learner" for step in changes.joins):
         details = ", ".join(f"{member.label} ({member.id}, {', '.join(member.peer_urls)})" for member in learners)
         yield Refusal.of(
             "learner-in-the-way",

@@ -85,7 +85,8 @@ class ActionModule(Action):
         text = inventory_text(groups)
         changed = self._write(path, text, refusals)
         left_out = {server.host: why_left_out(server) for server in servers}
-        message = _summary(groups, clusters, _shortest_path(path), left_out, changed=changed)
+        outcome = "unchanged" if not changed else "would be written" if self._task.check_mode else "written"
+        message = _summary(groups, clusters, _shortest_path(path), left_out, outcome=outcome)
         show(text if self._task.check_mode and changed and not self._task.diff else message)
         before = "" if changed else text
         diff = diff_entry(path, before, text)
@@ -197,10 +198,10 @@ def _summary(
     path: str,
     left_out: t.Mapping[str, str],
     *,
-    changed: bool,
+    outcome: str,
 ) -> str:
     """Return the report for the user: the file, its clusters, the servers left out, and the next command."""
-    lines = [f"{path}: {'written' if changed else 'unchanged'}"]
+    lines = [f"{path}: {outcome}"]
     lines += [f"  {group.name}: {', '.join(group.hosts)}" for group in groups]
     lines += [
         f"  not in this file: the hosts' servers {other} (-e etcd_service={other} -e etcd_inventory_file=FILE)"

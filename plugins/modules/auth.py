@@ -159,12 +159,14 @@ UserDiff = t.Dict[str, t.Any]
 def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callable[[], None]) -> dict[str, t.Any]:
     """Bring the users and authentication to the desired state, and return the module's result with its ``diff``.
 
-    Each user has a role of the same name. Enabling authentication also creates root. With ``new_password``, the
-    password of the user that logs in is changed. Without ``state``, authentication stays enabled or disabled.
+    Each user has a role of the same name. Enabling authentication also creates root, with ``new_password`` or else
+    ``password``. In any other case, ``new_password`` changes the password of the user that logs in. Without ``state``,
+    authentication stays enabled or disabled.
 
-    :param check: called before authentication is enabled. It raises an error if the module could not log in afterwards.
-    :raises QuorumError: an option is invalid, a user other than root tries to enable authentication, or a request to
-        etcd failed.
+    :param check: called before any change if authentication is to be enabled. It raises an error if the module could
+        not log in afterwards.
+    :raises QuorumError: an option is invalid, authentication is to be enabled without the user root and a password, or
+        a request to etcd failed.
     """
     _validate(params["users"], params["user"])
     before = accounts.enabled()
@@ -197,8 +199,8 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any], check: t.Callabl
 def _validate(users: t.Sequence[t.Mapping[str, t.Any]], login: str | None) -> None:
     """Check the option ``users``. ``login`` is the user that the module logs in as.
 
-    :raises InvalidInput: a user is listed twice with different options, is root or ``login``, or does not have exactly
-        one of a password and a certificate.
+    :raises InvalidInput: a user is listed twice with different options, is root or ``login``, or has the state
+        ``present`` without exactly one of a password and a certificate.
     """
     for user in users:
         if any(other["name"] == user["name"] and other != user for other in users):

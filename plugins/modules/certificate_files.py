@@ -142,9 +142,10 @@ from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def validate_files(params: t.Mapping[str, t.Any]) -> None:
-    """Check the file names and certificates in the module's options.
+    """Check the file names in the options ``keys``, ``files``, ``read`` and ``absent``, and the content of ``files``.
 
-    :raises InvalidInput: a name is not a relative path below the directory, or a certificate is not a string.
+    :raises InvalidInput: a name is not a normalized relative path, a name starts with a dot, or a certificate is not a
+        string.
     """
     for name in (*params["keys"], *params["files"], *params["read"], *params["absent"]):
         if os.path.normpath(name) != name or name.startswith(("/", ".")):
@@ -163,12 +164,17 @@ def validate_files(params: t.Mapping[str, t.Any]) -> None:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Create the keys, write and remove certificates, correct the permissions, and return the module's result.
 
-    The result has the public keys, and the content of the certificates in ``read``. A missing owner is created if
-    ``home`` is set. With ``read_only``, the directory is made writable by root only. If ``files`` is set, the metrics
-    of the certificates are written too.
+    The result has the actions, the public keys, and the content of the certificates in ``read`` before any write. Check
+    mode changes nothing, and leaves out the keys that it would create.
+
+    The owner defaults to the current user. If there are keys or certificates to handle, a missing owner is created if
+    ``home`` is set. With ``read_only`` and root privileges, root owns the directory and its files, and the owner reads
+    them through its group. If ``files`` is set, the metrics of the certificates are written too, unless root would
+    write them to a directory that another user can change.
 
     :raises InvalidInput: an option is invalid, or the owner does not exist or cannot be set.
-    :raises Refused: another run has set up the instance since the plan was made.
+    :raises Refused: another run has set up the instance since the plan was made. This is checked only if both ``files``
+        and ``authorities`` are given.
     """
     params = module.params
     validate_files(params)

@@ -209,7 +209,8 @@ def converge(
 ) -> Result:
     """Create, resize or remove the token, and return the module's result with its ``diff``.
 
-    With ``state=present``, the result also has the environment variables with which members use the token.
+    With ``state=present``, the result also has the environment variables with which members use the token. They are
+    empty if check mode only predicts a new token whose name is not known yet.
 
     :raises QuorumError: the token is already in use or cannot be created or removed, or the discovery service is not
         available.

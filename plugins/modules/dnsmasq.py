@@ -249,8 +249,11 @@ class Host:
     def serve(self) -> tuple[list[ContentChange], tuple[str, ...]]:
         """Serve the records with an existing dnsmasq or else a dedicated service, and update the hosts file.
 
-        Also updates ``/etc/resolv.conf`` if the option ``resolv_conf`` is set. Returns the changes, and the names of
-        the existing dnsmasq services that received the records.
+        The dedicated service forwards other queries to the option ``upstream``, or else to the host's current name
+        servers. ``/etc/resolv.conf`` is updated if the option ``resolv_conf`` is set. With an existing dnsmasq, its
+        suboption ``fallback`` is always on.
+
+        Return the changes, and the names of the existing dnsmasq services that received the records.
         """
         params = self._params
         hosts: list[ContentChange] = []

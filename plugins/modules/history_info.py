@@ -404,7 +404,8 @@ def build_filter(params: t.Mapping[str, t.Any], now: float) -> Wanted:
 def find_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     """Return the etcd binaries with which the WAL is replayed.
 
-    The option ``programs`` takes precedence, then the instance in ``config_dir``, and then ``PATH``.
+    If the option ``programs`` is set, only that directory is tried. Otherwise the binaries of the instance in
+    ``config_dir`` are used if they are available, or else those in ``PATH``.
 
     :raises Refused: no etcd binary was found.
     """
@@ -421,8 +422,8 @@ def find_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
 def find_cluster_ids(params: t.Mapping[str, t.Any]) -> tuple[str, ...]:
     """Return the IDs that identify the cluster, or an empty tuple if no ID is known.
 
-    The option ``cluster_id`` takes precedence. Otherwise, the current and previous IDs come from the member's data
-    directory.
+    If the option ``cluster_id`` is set, it is the only ID. Otherwise, the current ID and the IDs from before restores
+    are read from the data directory that ``etcd.env`` in ``config_dir`` names.
     """
     settings = read_variables(os.path.join(params["config_dir"], "etcd.env")) if params["config_dir"] else {}
     if params["cluster_id"] or not settings.get("ETCD_DATA_DIR"):
@@ -480,14 +481,18 @@ def iter_backup_sets(
 def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
     """Read the requested changes from the WAL archive, and return the module's result.
 
-    If the options name the service, its archiver is first restarted to archive the latest entries. If the local backups
-    have gaps, further backups are downloaded from the restic repository into a temporary directory. The result has up
-    to ``limit`` changes, and the gaps that remain.
+    If ``service`` and ``config_dir`` are set, the archiver is first restarted to archive the latest entries.
 
-    With the option ``entries``, return instead when this host's archive received those entries, and how much of the
-    time range the archive covers.
+    With the option ``entries``, return only when this host's archive received those entries, and how much of the time
+    range the archive covers.
 
-    :raises SnapshotError: there is no WAL archive, or the archive cannot be read.
+    Otherwise, if the local backups have gaps, further backups are downloaded from the restic repository into a
+    temporary directory, and the set that misses the least time is read. A failed download is ignored if a part of the
+    range is already covered. The result has up to ``limit`` changes, whether there are more, the gaps that remain, and
+    a warning if another cluster of the same name has backups for a gap.
+
+    :raises SnapshotError: the archive cannot be read, or fetching backups has failed and no part of the range is
+        covered.
     """
     wanted = build_filter(params, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}

@@ -176,10 +176,13 @@ Result = t.Dict[str, t.Any]
 def converge(clients: t.Sequence[Client], params: t.Mapping[str, t.Any], *, check_mode: bool) -> Result:
     """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
 
-    A key is written only if its value differs, and only if no other client has changed it since it was read. After a
-    conflict, the write is retried. The result contains values only with ``show_values``.
+    With ``prefix`` or ``all_keys``, only delete the matching keys. Otherwise the key is written only if its value
+    differs, ignoring the formatting of JSON, or deleted with ``state=absent``. If another client has changed the key
+    since it was read, the change is retried. Check mode changes nothing. The result contains values only with
+    ``show_values``.
 
-    :raises QuorumError: the value cannot be stored, no server is available, or other clients kept changing the key.
+    :raises QuorumError: the options are invalid, the value cannot be stored, no server is available, or other clients
+        kept changing the key.
     """
     if params["prefix"] or params["all_keys"]:
         return _delete_prefix(clients, _prefix(params), check_mode=check_mode)
@@ -239,9 +242,10 @@ def _write_if_unchanged(
 
 
 def _prefix(params: t.Mapping[str, t.Any]) -> str:
-    """Return the prefix of the keys to delete. The prefix is empty only with ``all_keys``.
+    """Return the prefix of the keys to delete: the option ``key``, or an empty string with ``all_keys``.
 
-    :raises InvalidInput: the options conflict, or an empty key would match every key.
+    :raises InvalidInput: the state is ``present``, ``all_keys`` is combined with a key, or the key is empty without
+        ``all_keys``.
     """
     key = params["key"] or ""
     if params["state"] == "present":

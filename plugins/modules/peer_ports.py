@@ -141,7 +141,8 @@ def verify_ports(host: str, peers: t.Mapping[str, t.Any], timeout: float) -> Non
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result.
 
-    A slow disk only causes a warning.
+    Without ``log_dir``, the result is empty. Otherwise it has the measurement, or ``None`` if that has failed. A slow
+    disk only causes a warning, whose threshold allows for the time that this process has waited for a CPU.
 
     :raises Refused: a peer port is blocked.
     """

@@ -30,12 +30,17 @@ _POLL_SECONDS = 0.2
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     """Drain the members of this machine, or start them again with ``--back``, and return the exit status.
 
-    The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
-    for other failures. If a member cannot be drained, the members that were already stopped are started again. With
-    ``--reboot``, the machine reboots after the drain.
+    The members are those of ``config_dir`` and of every instance with an ``etcd-away`` link, if the instance has an
+    options file. A call from a systemd unit only affects the member in ``config_dir``. The first case that applies is
+    run:
 
-    A call from a systemd unit only affects the member in ``config_dir``, and waits for the units that stop before it.
-    With ``--module``, a request of an earlier release is answered instead.
+    1. ``--module``: answer a request of an earlier release.
+    2. ``--back``: start every member, even after a failure, and return the highest status.
+    3. Otherwise drain the members one by one. A call from a unit first waits for the units that stop before it. At the
+       first failure, start the stopped members again. If all members are drained, reboot if ``--reboot`` is given.
+
+    The status is 0 on success, 75 if a cluster would lose its quorum without its member, 130 after an interrupt, and 1
+    for other failures.
     """
     options = _parse(arguments)
     if options.module:
@@ -95,7 +100,7 @@ def _linked_instances() -> dict[str, str]:
 
 
 def _wait_for_earlier_units(config_dir: str) -> None:
-    """Wait while systemd is stopping the service of an instance that comes before this instance in the fixed order.
+    """Wait, without a timeout, while systemd is stopping an instance whose ``etcd-away`` link sorts earlier.
 
     Without a fixed order, two machines that shut down together could each stop the member that the other waits for.
     """
@@ -132,9 +137,10 @@ def _start_again(stopped: t.Iterable[str], wait_seconds: float) -> None:
 
 
 def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
-    """Request a reboot, and return the exit status.
+    """Run ``systemctl reboot``, and return 0 on success, 130 after an interrupt, and otherwise 1.
 
-    If systemd refuses, as it does while apt installs updates, start the ``stopped`` members again.
+    If the command is interrupted or systemd refuses, as it does while apt installs updates, start the ``stopped``
+    members again.
     """
     sys.stdout.flush()  # so that the stopped members are listed before the output of systemctl
     try:

@@ -65,11 +65,12 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
 
 
 def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:
-    """Build the connection from the ``ETCDCTL_*`` variables in ``environment``.
+    """Build the connection's login and TLS files from the ``ETCDCTL_*`` variables in ``environment``.
 
-    If ``ETCDCTL_USER`` is not set, use the login of the scheduled backups from ``backup.env``.
+    If ``ETCDCTL_USER`` is not set, use the login of the scheduled backups from ``backup.env`` in ``config_dir``.
+    ``ETCDCTL_PASSWORD`` takes precedence over a password in the form ``USER:PASSWORD``.
 
-    :raises InvalidInput: the user has no password.
+    :raises InvalidInput: a user is set, but no password.
     """
     login = environment
     if "ETCDCTL_USER" not in environment:

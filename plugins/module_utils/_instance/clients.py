@@ -85,10 +85,14 @@ def match_sockets(
 ) -> Connections:
     """Pair the sockets that the server in ``namespace`` has accepted with the sockets of local clients.
 
-    A pair is found by the client's address and port alone, because a published port changes the server's address. Each
-    network namespace has loopback addresses of its own.
+    A client socket is any socket whose remote port is in ``client_ports``, except for loopback sockets in other network
+    namespaces, because each namespace has loopback addresses of its own. The result has:
 
-    The result also has the other sockets that lead to one of the ``client_ports``, and their local acceptors.
+    * ``accepted``: each socket of the server (``server_links``) on one of the ``server_ports``, with its client socket
+      or ``None``. A pair is found by the client's address and port alone, because a published port changes the server's
+      address.
+    * ``outgoing``: the client sockets that are in no pair.
+    * ``acceptors``: the other end of each outgoing socket, if that end is on this machine.
     """
     dialed = {
         socket.local: socket
@@ -109,10 +113,17 @@ def match_sockets(
 
 
 def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_own_network: bool) -> Connections:
-    """Drop the outgoing sockets that lead to other clusters.
+    """Return ``found`` without the outgoing sockets that cannot lead to one of the ``members``.
 
-    A member that advertises a host name may have any address. A server in a container's network may be behind any
-    port of this machine.
+    An outgoing socket is kept in any of these cases:
+
+    * A member's client URL has a host name other than a loopback name. Such a member may have any address, so all
+      sockets are kept.
+    * The socket's remote address is in a member's client URL.
+    * The server is in a container's network (``has_own_network``) and the socket's other end is on this machine. Such a
+      server may be behind any local port.
+
+    The accepted sockets are unchanged. The acceptors are kept only with ``has_own_network``.
     """
     hosts = {url_host(url) for member in members for url in member.client_urls}
     has_names = any(is_host_name(host) and not is_loopback(host) for host in hosts)
@@ -122,7 +133,11 @@ def select_own_cluster(found: Connections, members: t.Sequence[Member], *, has_o
 
 
 def _look_behind_forwarders(found: Connections, owners: t.Mapping[str, SocketOwner]) -> Connections:
-    """Replace the connections of Docker's forwarder for a published port by the local clients of that forwarder."""
+    """Replace the connections that the server has accepted from ``docker-proxy`` by that proxy's local clients.
+
+    Those clients move from ``outgoing`` to ``accepted``. The connections of a proxy without local clients stay, and
+    count as remote connections. The result has no acceptors.
+    """
 
     def find_forwarder(socket: Socket | None) -> int:
         """Return the PID of the socket's owner if that process is ``docker-proxy``, or else 0."""

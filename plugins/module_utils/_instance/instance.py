@@ -60,7 +60,7 @@ class Instance:
 
     @property
     def working_dir(self) -> str:
-        """The directory that relative paths in the server's settings refer to."""
+        """The base of relative paths in the server's settings: the directory of a Procfile, or else ``/``."""
         return self.procfile_dir if self.deployment == "procfile" and self.procfile_dir else "/"
 
 
@@ -87,9 +87,10 @@ def instance_from_params(params: t.Mapping[str, t.Any]) -> Instance:
 
 
 def owner_from_params(params: t.Mapping[str, t.Any]) -> Owner:
-    """Return the owner of the instance's data, from the module options of ``instance_spec`` and ``group``.
+    """Return the owner of the instance's data, from the module options ``owner`` and ``group``.
 
-    With a Procfile, the owner is the current user.
+    The group defaults to the owner's name. With the Procfile deployment, both options are ignored, and the owner is the
+    current user.
     """
     if params["deployment"] == "procfile":
         return Owner.current()
@@ -147,7 +148,11 @@ def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = No
 
 
 def _build_etcdctl_wrapper(instance: Instance) -> Command:
-    """Describe the instance's etcdctl wrapper, named ``etcdctl`` or, for another service, ``etcdctl-SERVICE``."""
+    """Describe the instance's etcdctl wrapper, ``/usr/local/bin/etcdctl`` or, for another service, ``etcdctl-SERVICE``.
+
+    With Docker or Podman, the wrapper runs etcdctl in the server's container. Otherwise it runs the etcdctl of the
+    instance's current release.
+    """
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
     if instance.deployment in _containers.ENGINES:
         return Command(link, (f"/usr/bin/{instance.deployment}", "exec", "--interactive"), instance.service)
@@ -235,9 +240,10 @@ def connector(
 
 
 def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
-    """Return the server's current environment and unit as a list with one entry, or an empty list if unreadable.
+    """Return the server's current environment and unit as a list with one entry.
 
-    The environment comes from ``etcd.env``, or from the running process if that file does not exist.
+    The environment comes from ``etcd.env``, or from the running process if that file does not exist. The list is empty
+    only if ``etcd.env`` is unreadable.
     """
     try:
         files = build_files(instance, run)
@@ -251,8 +257,9 @@ def _current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:
 def _with_credentials(connection: Connection, instance: Instance, sources: t.Iterable[DesiredServer]) -> Connection:
     """Return the connection with its missing CA and client certificate taken from the settings of ``sources``.
 
-    The first readable CA file is used, and the first readable certificate with its key. Certificate validation is
-    turned off if a server uses ``auto-tls`` and no CA is known.
+    The sources are tried in order. The first readable CA file is used, and the first readable certificate with its key.
+    Within a source, ``ETCD_CLIENT_CERT_FILE`` is preferred to ``ETCD_CERT_FILE``. Certificate validation is turned off
+    if a source uses ``auto-tls`` and neither the connection nor an earlier source has a CA.
     """
 
     def file(server: DesiredServer, name: str) -> str | None:
@@ -298,7 +305,11 @@ class RunningServer(t.NamedTuple):
 def running_servers(service: str, run: RunCommand) -> list[RunningServer]:
     """Return all etcd servers on this machine, sorted by unit.
 
-    A server that is part of another product, such as k3s, is only returned if there is no other server.
+    A server in a container has its supervisor, the supervisor's unit and its data directory. Any other server has only
+    its unit, which is empty unless the server is the unit's main process.
+
+    Servers that are part of another product, such as k3s, are left out. If there is no other server, the result is one
+    entry with only the first such product as its supervisor, or else with a process that embeds etcd, if there is one.
 
     :param service: the name of the instance's service, which would replace the supervisor of a server in a container.
     """
@@ -330,7 +341,8 @@ def match_running_server(instance: Instance, servers: t.Sequence[RunningServer])
 
     Return the instance unchanged unless there is exactly one server.
 
-    A server with another service name is assumed to use ``/etc/NAME`` and, outside a container, ``/var/lib/NAME``.
+    If the server has the instance's service name or no unit, only take its data directory, if that is known. For
+    another service name, take that name, ``/etc/NAME``, and the server's data directory or else ``/var/lib/NAME``.
     """
     if len(servers) != 1:
         return instance

@@ -283,7 +283,12 @@ def _observe_fence(
 def _paths_to_verify(
     instance: Instance, files: ObservedFiles, version: str, release_path: str, wal_dir: str
 ) -> InstancePaths:
-    """Return the instance's paths with the desired release, or with the current release if no version is desired."""
+    """Return the instance's owner and the paths whose permissions must be checked.
+
+    The paths are the configuration directory, the host tool's directory, the directories that the server may write to,
+    and a release. With a desired ``version``, the release is ``release_path``, or else the version's directory in
+    ``release_dir``. Without a version, it is ``release_path`` if that contains etcd, or else the current release.
+    """
     if version:
         release = release_path or os.path.join(instance.release_dir, version)
     else:
@@ -293,12 +298,12 @@ def _paths_to_verify(
 
 
 def _wal_neighbours(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:
-    """Return the names of a few entries in the parent of a separate WAL directory that belong to other users.
+    """Return the names of a few entries in the parent of ``wal_dir`` that do not belong to ``owner``.
 
-    The unit makes that parent writable for the server.
+    The unit makes that parent writable for the server. If ``owner`` is ``None``, entries of any user count.
+    ``lost+found``, the instance's own directories and data that was moved aside are left out.
 
-    The result is empty for a Procfile. ``lost+found``, the instance's own directories and data that was moved aside are
-    left out.
+    The result is empty for a Procfile, and if ``wal_dir`` is empty, directly below ``/``, or inside the data directory.
     """
     parent, wal_name = os.path.split(os.path.normpath(wal_dir))
     if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
@@ -333,9 +338,10 @@ def _observe_backup(
 ) -> ObservedBackup | None:
     """Return the first of these backups, combined with the state of the backup timer and of the last upload.
 
-    Return ``None`` if there is no backup, no timer and no problem to report.
+    The timer's state says whether the schedule exists, matches the digest in ``wanted``, and has failed. The result
+    also has any problem with reading the backups, and the backup units that another tool has written.
 
-    The result also lists backup units that another tool has written.
+    Return ``None`` if there is no backup, no timer, no such unit and no problem.
     """
     schedule = Schedule(instance.service, instance.config_dir, run, tool=instance.tool)
     foreign_units = tuple(schedule.foreign_units())
@@ -431,7 +437,10 @@ def _observe_files(instance: Instance, service: Service, run: RunCommand) -> tup
 
 
 def _with_proxy(files: ObservedFiles, instance: Instance, run: RunCommand) -> ObservedFiles:
-    """Return ``files`` with whether the instance has a proxy unit, and whether another tool has written that unit."""
+    """Return ``files`` with whether the unit ``SERVICE-proxy`` is the collection's proxy or an unmanaged unit.
+
+    Both flags are false if there is no such unit. For a Procfile, return ``files`` unchanged.
+    """
     if instance.deployment == "procfile":
         return files
     unit = SystemdService(f"{instance.service}-proxy", run).unit()
@@ -449,6 +458,9 @@ def _observe_releases(
     release_path: str = "",
 ) -> tuple[ObservedRelease, ...]:
     """Return the releases in ``release_dir``, in ``release_path``, and at the target of the release link.
+
+    Only directories with an etcd binary count. Each release has its path, its version (empty if unknown), and whether
+    its files are trusted.
 
     The version of a release is normally the name of its directory. Its binary is asked instead if that name is not a
     version, or if the release may be started next and is not already running. A release may be started if it has the
@@ -516,9 +528,11 @@ def _image_releases(images: t.Sequence[_containers.Image]) -> tuple[ObservedRele
 def _with_image_name(
     images: t.Sequence[_containers.Image], process: ObservedProcess | None, written: str | None
 ) -> ObservedProcess | None:
-    """Return the process with the image ID in its executable replaced by a name of that image.
+    """Return the process with the image ID in its executable replaced by a name of that image, as ``NAME/etcd``.
 
-    The name in ``written``, the release in ``container.env`` that the server was started with, is preferred.
+    ``written`` is the release in ``container.env``, with an image's name and ID. That name is preferred among the
+    running image's names in ``images``. It is also used if ``images`` lack the name and ``written`` has the running
+    image's ID. If no name is found, the process is returned unchanged.
     """
     if process is None or not process.executable:
         return process
@@ -533,7 +547,11 @@ def _with_image_name(
 
 
 def _observe_directories(instance: Instance, data: ObservedData) -> tuple[ObservedPath, ...]:
-    """Return the owner and mode of each of the instance's directories that exists."""
+    """Return the owner, group and mode of each of the instance's directories that exists.
+
+    These are the configuration, data and release directories, a WAL directory outside the data directory, and the
+    Procfile's directory with that deployment.
+    """
     places = [instance.config_dir, data.path, instance.release_dir]
     if not data.wal_path.startswith(data.path + os.sep):
         places.append(data.wal_path)
@@ -580,12 +598,14 @@ def _observe_data(
 ) -> ObservedData:
     """Return the observed state of the member's data, in the directories that ``find_data_directories`` finds.
 
-    If a person has moved the data to the ``desired`` directories, it is observed there. If that data may be outdated,
-    the result has a move with a ``problem`` instead.
+    There are two exceptions. If an adoption is unfinished, with no process and no ``etcd.env``, the original
+    directories are observed. If ``etcd.env`` exists and a person has moved the data to the ``desired`` directories, it
+    is observed there. If that moved data may be outdated and the configured directory has no data, the result has a
+    move with a ``problem`` instead, and ``finds_prepared`` is ignored.
 
     :param v2_requests: search the WAL for v2 requests.
     :param reads_log: read the index of the last WAL entry.
-    :param finds_prepared: without data in the data directory, observe the staging directory of a restore.
+    :param finds_prepared: without data in the data directory, return the data in a restore's staging directory, if any.
     """
     path, wal = find_data_directories(instance, service, files.environment, process)
     if process is None and files.environment is None and files.previous:
@@ -653,9 +673,10 @@ def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, st
 def _untrusted_peers(
     process: ObservedProcess, local: ObservedEndpoint, files: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> dict[str, str]:
-    """Return why TLS connections to peers would fail after a restart, by member name.
+    """Return why TLS connections to peers would fail after a restart with the peer TLS ``files``, by member name.
 
-    The peers are only contacted if the restart would load different TLS files than the running server has loaded.
+    The result is empty, and no peer is contacted, unless ``files`` has other paths than the process uses, or the
+    process's files have changed since it started. It is also empty if ``local`` has no member list or no status.
     """
     environment = {**process.environment, **_tls_variables(files, "peer-")}
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)

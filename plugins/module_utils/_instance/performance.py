@@ -172,7 +172,10 @@ def probe(
 
 
 def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
-    """Return the result of the median of several probe requests to a peer, or ``None`` if it cannot be reached."""
+    """Probe a peer's first URL several times, and return the median round-trip time with that request's clock offset.
+
+    ``secure`` is the connection for an HTTPS URL. Return ``None`` if it is needed but missing, or if a request fails.
+    """
     url = next(iter(peer.peer_urls), "")
     connection = secure if url.startswith("https:") else Connection(timeout=PEER_TIMEOUT_SECONDS)
     if connection is None:
@@ -265,10 +268,10 @@ def _metrics(client: Client) -> Metrics:
 
 
 def _leader_changes(metrics: Metrics, service: Service) -> int:
-    """Return how often the leader has changed in the last hour, or a total that is too small to be a finding.
+    """Return the number of leader changes since the server started, or only those of the last hour.
 
-    The server's log is only searched if the total since the start is above that threshold and the server has been
-    running for more than an hour.
+    The total from the metrics, without the first election, is returned if it is at most ``LEADER_CHANGES_PER_HOUR`` or
+    if the server has run for at most an hour. Otherwise the changes of the last hour are counted in the server's log.
     """
     ever = int(metrics.series.get("etcd_server_leader_changes_seen_total", 0)) - 1  # the first election is not a change
     if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= _HOUR_SECONDS:

@@ -55,11 +55,13 @@ _EXCHANGE = _Exchange()
 
 
 def read_settings(content: bytes, path: str) -> dict[str, str]:
-    """Return the settings of a configuration file, parsed on this host or by the controller.
+    """Return the settings of a configuration file, parsed on this host or, without PyYAML, by the controller.
 
-    If the controller still has to parse the file, the content is queued for it, with passwords hidden.
+    The controller's result is looked up by the digest of ``content``, with passwords hidden. If the controller offers
+    to parse files but has not parsed this content yet, the content is queued for it before the error is raised.
+    ``path`` is only used in the message.
 
-    :raises DataError: this host has no PyYAML, and the controller has not parsed the file yet.
+    :raises DataError: this host has no PyYAML, and there is no result from the controller.
     """
     try:
         return parse_file(content)
@@ -101,10 +103,11 @@ def with_controller_parser(act: t.Callable[[t.Any], Result]) -> t.Callable[[t.An
 
 
 def parse_requested(request: t.Any) -> dict[str, dict[str, str]]:
-    """Parse the base64-encoded files that a host has returned. This function runs on the controller.
+    """Parse the list of base64-encoded files that a host has returned. This function runs on the controller.
 
-    Return the settings of each file by its SHA-256 digest, with secrets redacted. Malformed parts of the request are
-    ignored.
+    Return the settings of each file by its SHA-256 digest, with secrets redacted. Only the first ``MAX_FILES`` entries
+    are read, and entries that are too long or not base64 strings are skipped. The result is empty if ``request`` is not
+    a list.
     """
     parsed = {}
     for encoded in request[:MAX_FILES] if isinstance(request, list) else ():

@@ -46,10 +46,10 @@ def zone_definition(zone: str, root: str) -> str:
 
 
 def assigned_addresses(root: str) -> dict[str, list[str]]:
-    """Return this machine's addresses by firewalld zone. Addresses in the default zone are left out.
+    """Return this machine's addresses by firewalld zone. Addresses in the default zone or in no zone are left out.
 
-    If a zone has a source network that contains an address, the address counts as part of that zone, because the other
-    members are probably in the same network.
+    An address belongs to the first zone with a source network that contains the address, because the other members are
+    probably in the same network. Otherwise it belongs to the zone of its interface.
     """
     sources, interfaces = _zone_assignments(root)
     addresses_by_zone: dict[str, list[str]] = {}
@@ -66,7 +66,11 @@ _Network = t.Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 
 
 def _zone_assignments(root: str) -> tuple[dict[_Network, str], dict[str, str]]:
-    """Return two mappings to firewalld zone names: by source network, and by interface name."""
+    """Return two mappings to firewalld zone names: by source network, and by interface name.
+
+    Both come from the files in ``/etc/firewalld/zones``, without invalid sources. A zone in an interface's network
+    connection profile takes precedence over these files.
+    """
     sources: dict[_Network, str] = {}
     interfaces: dict[str, str] = {}
     for path in sorted(glob.glob(os.path.join(root, "etc/firewalld/zones/*.xml"))):
@@ -116,8 +120,9 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
 
     A port counts as open if any rule allows it, even if only for some addresses.
 
-    Only ufw and firewalld are recognized, from their configuration files. For firewalld, the result has the blocked
-    ports of the default zone, and of each other zone that has an address of this machine.
+    Only ufw and firewalld are recognized, from their configuration files. If ufw is enabled, firewalld is ignored. For
+    firewalld, the result has the blocked ports of the default zone, and of each other zone that has an address of this
+    machine.
     """
 
     def read(path: str) -> str:

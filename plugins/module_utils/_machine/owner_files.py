@@ -101,9 +101,11 @@ def copy_stream(source: t.BinaryIO, target: str) -> None:
 
 
 def copy_files(source: str, target: str) -> None:
-    """Copy the regular files of a directory to a new directory. Subdirectories are left out.
+    """Create the directory ``target`` with mode 0700, and copy the regular files of ``source`` into it.
 
-    :raises OSError: the directory contains a symbolic link or a special file, or cannot be copied.
+    Subdirectories are left out.
+
+    :raises OSError: ``target`` exists, ``source`` contains a symbolic link or a special file, or the copy fails.
     """
     os.makedirs(target, mode=0o700)
     with open_directory(source) as directory:

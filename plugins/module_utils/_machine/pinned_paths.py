@@ -121,8 +121,11 @@ def _resolve(path: str, start: int | None, *, create: bool, depth: int) -> int:
 def _open_component(name: str, parent: int, *, create: bool, depth: int) -> int:
     """Return an ``O_PATH`` descriptor for the entry ``name`` of the directory ``parent``, following a safe link.
 
+    A symbolic link is safe if it belongs to root, to this process's user, or to the owner of its target.
+
     :param create: create a missing entry as a directory.
-    :raises UnsafeLinkError: the entry is another user's symbolic link to a file that this user does not own.
+    :param depth: the number of nested links that are being followed.
+    :raises UnsafeLinkError: the entry is a link that is not safe.
     """
     # O_DIRECTORY triggers an automount, which O_PATH alone does not.
     flags = os.O_PATH | os.O_NOFOLLOW

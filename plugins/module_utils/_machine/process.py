@@ -113,7 +113,8 @@ def _peer_http_proxy(variables: t.Mapping[str, str], own_urls: str) -> str:
 def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
     """Return whether a ``NO_PROXY`` value covers the network or domain of ``host``.
 
-    An entry that matches only ``host`` itself does not count.
+    An entry covers it if the entry is ``*``, a parent domain of a host name, or a network in CIDR notation that
+    contains an IP address. An entry that is simply ``host`` itself does not count.
     """
     ip = parse_ip(host)
     for entry in no_proxy.lower().replace(" ", "").split(","):
@@ -140,10 +141,12 @@ def effective_settings(
 ) -> dict[str, str]:
     """Return the settings that etcd uses with these environment variables and arguments, by variable name.
 
-    Arguments override variables. If either names a configuration file, only the settings of that file apply.
+    Only ``ETCD_*`` and ``QUORUM_*`` variables count, and arguments override variables. If either names a configuration
+    file, the result has only the settings of that file and the setting that names it.
 
-    :param start: the working directory of the process.
-    :param inside: the root directory of the process. A path in a container may be a different file than on the host.
+    :param start: the working directory of the process, for a relative path of the file.
+    :param inside: the root directory of the process. A path in a container may be a different file than on the host, so
+        the file is read below ``inside`` first, and from the host if that yields nothing.
     :raises DataError: the configuration file needs PyYAML, see ``config_file_exchange``.
     """
     settings = {k: v for k, v in variables.items() if k.startswith(("ETCD_", "QUORUM_"))}
@@ -185,7 +188,10 @@ def servers(*, root: str = "/proc") -> dict[int, str]:
 
 
 def _is_proxy(pid: int, root: str) -> bool:
-    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy."""
+    """Return whether an etcd process is a gateway, a gRPC proxy or a v2 proxy.
+
+    The first two are recognized by their subcommand. A v2 proxy has proxy settings and no open WAL file.
+    """
     if not _PROXY_COMMANDS.isdisjoint(arguments(pid, root=root)[1:2]):
         return True
     # Only members have a WAL. Checking that first avoids a request to the controller for another instance's file.
@@ -250,10 +256,11 @@ def listening_sockets(*protocols: str, root: str = "/proc") -> dict[str, tuple[s
 
 
 def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
-    """Return the listening TCP sockets in the current network namespace, each with the process that owns it.
+    """Return the listening TCP sockets in the current network namespace, each with its owner's PID, command and unit.
 
-    Sockets of processes that exit during the search are left out. For example, a member without its data starts and
-    exits repeatedly.
+    If a socket has no known command, the sockets are read again after a short pause. That socket is left out if it has
+    closed, and is otherwise returned without a command. For example, a member without its data starts and exits
+    repeatedly.
     """
     sockets = listening_sockets("tcp", root=root)
     owners: dict[str, int] = {}
@@ -364,6 +371,7 @@ def working_directory(pid: int, *, root: str = "/proc") -> str:
 def data_directories(process: ObservedProcess) -> tuple[str, str | None]:
     """Return the absolute data directory and WAL directory of a running server, managed or not.
 
+    The data directory defaults to ``NAME.etcd``, as in etcd. Relative paths refer to the process's working directory.
     The WAL directory is ``None`` unless the server has a separate setting for it.
     """
     settings, start = process.environment, working_directory(process.pid) or "/"

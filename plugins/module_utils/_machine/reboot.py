@@ -54,15 +54,15 @@ def pid_namespace() -> str:
 
 
 def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, ...]:
-    """Return the reasons why the machine needs a reboot, as phrases for the user.
+    """Return the reasons why the machine needs a reboot, as phrases for the user, or an empty tuple.
 
-    The tuple is empty if it needs none.
+    The reasons are, in this order:
 
-    ``running`` is the release of the running kernel. Kernel updates are ignored in a container, which runs the kernel
-    of its host.
-
-    The reasons are a kernel update, a file in ``/run`` that requests a reboot and, on Red Hat, an update of glibc,
-    systemd or D-Bus since the boot.
+    1. A kernel update since the boot. ``running`` is the release of the running kernel. This check is skipped in a
+       container, which runs the kernel of its host.
+    2. A file in ``/run`` that requests a reboot, with the packages that have requested it. If the first reason applies,
+       the ``linux-*`` packages are left out, and so is a request that names only such packages.
+    3. On Red Hat, an update of glibc, systemd or D-Bus since the boot.
     """
     reasons = []
     booted = _process.init_start_time(root=os.path.join(root, "proc"))

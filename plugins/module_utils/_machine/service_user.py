@@ -72,12 +72,14 @@ class Owner:
         return pwd.getpwnam(self.user).pw_uid, grp.getgrnam(self.group).gr_gid
 
     def create(self, run: RunCommand, *, home: str, sysusers_dir: str = "/etc/sysusers.d") -> None:
-        """Create the system user and group with a file in ``sysusers.d``.
+        """Create the system user and group with a file in ``sysusers.d`` and ``systemd-sysusers``.
 
-        Older systemd releases cannot give a user a group with a different name that way. In that case, fall back to
-        ``groupadd`` and ``useradd``.
+        If that fails, the file is removed again. If the group's name differs from the user's name, which older systemd
+        releases do not support, ``groupadd`` and ``useradd`` are then tried.
 
-        :raises ServiceError: the user or group could not be created.
+        :param home: the user's home directory. It is ignored unless it is an absolute path without whitespace.
+        :raises DataError: the file cannot be written.
+        :raises ServiceError: the user or group still does not exist.
         """
         path = os.path.join(sysusers_dir, f"{self.user}.conf")
         home = home if home.startswith("/") and not any(character.isspace() for character in home) else "-"

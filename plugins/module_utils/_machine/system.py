@@ -114,7 +114,7 @@ def _source_address(family: socket.AddressFamily, destination: str) -> str:
 
 
 def usable_addresses(root: str) -> tuple[str, ...]:
-    """Return all addresses of this machine that other hosts could connect to, IPv4 first."""
+    """Return this machine's IPv4 and global IPv6 addresses, except for loopback, sorted and with IPv4 first."""
     assigned: set[ipaddress.IPv4Address | ipaddress.IPv6Address] = set()
     # The routing trie has the type of each address in the line below it.
     for address in re.findall(r"\|-- (\S+)\n\s+/32 host LOCAL", read_text(os.path.join(root, "proc/net/fib_trie"))):

@@ -31,9 +31,12 @@ def start_jobs(run: RunCommand) -> dict[str, Job]:
 
 
 def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tuple[str, ...]:
-    """Return the units whose jobs a start of ``unit`` would wait for.
+    """Return the units whose start jobs a start of ``unit`` would wait for.
 
-    ``desired_unit`` is the text of a unit file that will be installed before the start.
+    These are the units in its ``After`` property that have a start or restart job, followed by the units with a running
+    job that they wait for in turn.
+
+    :param desired_unit: the text of a unit file that will be installed before the start. Its ``After`` lines count too.
     """
     jobs = start_jobs(run)
     if not jobs:

@@ -61,9 +61,12 @@ def find_untrusted(path: str) -> UntrustedPath | None:
 
 
 def iter_untrusted(path: str) -> t.Iterator[UntrustedPath]:
-    """Yield each component of ``path`` that another user can change, parents first.
+    """Yield each component of ``path`` that another user can change, parents first, with its owner and the reason.
 
-    :raises OSError: a component cannot be examined.
+    Symbolic links are followed, and the components of their targets are checked too. The search ends without an error
+    at the first missing component.
+
+    :raises OSError: a component cannot be examined, or there are too many links.
     """
     directory, remaining, links = "/", _split(os.path.abspath(path)), 0
     while remaining:
@@ -115,12 +118,13 @@ def require_trusted(path: str) -> None:
 
 
 def privilege_drop_for(binary: str) -> list[str]:
-    """Return the prefix for a short command that runs ``binary``; an empty list if root can trust the binary.
+    """Return the prefix that makes a short command run ``binary`` without root privileges, if that is necessary.
 
-    The prefix runs the command as the user who controls the binary, or as ``nobody`` if several users do.
+    The list is empty if this process is not root, or if the binary exists and no other user can change its path.
 
-    The command then has a minimal environment and is killed after 30 s. The list is also empty if this process is not
-    root.
+    Otherwise the command runs as the owner of the first component that another user can change. It runs as ``nobody``
+    if that owner is root or unknown, or if the binary is merely missing. The command has a minimal environment and is
+    killed after 30 s.
     """
     if os.geteuid() != 0:
         return []
@@ -136,11 +140,13 @@ def privilege_drop_for(binary: str) -> list[str]:
 
 
 def reclaim_directory(path: str, service_user: str) -> None:
-    """Make a directory writable by root only, if it belongs to root or to the user of the service.
+    """Make a directory writable by root only, and verify that no other user can change its path.
 
-    The service user keeps read access through its primary group.
+    The directory is only changed if it belongs to root or to ``service_user``, is not sticky like ``/tmp``, and no
+    other user can change a directory above it. The service user keeps read access, if necessary through its primary
+    group.
 
-    :raises Refused: the directory belongs to someone else, or another user can change a directory above it.
+    :raises Refused: another user can still change the directory or a directory above it.
     :raises OSError: the directory cannot be changed.
     """
     untrusted = find_untrusted(path)
@@ -185,8 +191,9 @@ def give_to_root(path: str) -> None:
 def _find_weakness(path: str, status: os.stat_result, *, is_last: bool) -> str:
     """Return why another user can change this component, or an empty string.
 
-    The reasons are another owner, and write access for all users, through an ACL, or for an untrusted group. The mode
-    is ignored for a link, and for a sticky directory unless it ``is_last`` in the path.
+    The first reason that applies is returned: an owner other than root or this process's user, write access for all
+    users, write access through an ACL, or write access for a group that is neither one of ``_ROOT_GROUPS`` nor this
+    process's group. Only the owner is checked for a link, and for a sticky directory unless it ``is_last`` in the path.
     """
     if status.st_uid not in (0, os.geteuid()):
         return f"belongs to the user {user_name(status.st_uid)}"

@@ -38,12 +38,13 @@ class Waiting:
     sampled: float = 0.0
 
     def with_work(self, now: float, work: float | None) -> Waiting:
-        """Return the state after a sample of the total work so far, which is ``None`` if it cannot be measured.
+        """Return the state after a sample of the total work so far, taken at the time ``now``.
 
-        Only work beyond the highest earlier sample is progress, so an attempt that starts over does not count twice.
+        The state is unchanged if ``work`` is ``None``, or if the sample follows the last sample within a tenth of the
+        limit. The first sample only sets the baseline.
 
-        The first sample only sets the baseline. A sample is ignored if it follows the last sample within a tenth of the
-        limit.
+        A later sample is progress, and restarts the timeout, if it exceeds the highest earlier sample by more than
+        ``idle_rate`` for each second since the last sample. An attempt that starts over therefore does not count twice.
         """
         if work is None:
             return self

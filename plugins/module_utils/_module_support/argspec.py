@@ -132,8 +132,8 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
 def resolve_moved_pki_path(path: str | None) -> str | None:
     """Return the path of a certificate or key, or its new location if the role has moved the file.
 
-    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``. Return ``None`` if
-    ``path`` is not set.
+    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``. The new location is
+    returned only if ``path`` does not exist and the new location does. Return ``None`` if ``path`` is not set.
     """
     if not path or os.path.exists(path):
         return path or None

@@ -37,9 +37,10 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
     """Run ``work`` in a background process, and return its result if it finishes within ``return_after`` seconds.
 
     Otherwise return ``waiting``, the ``job`` ID and the ``progress`` message from ``how_far``. If ``params`` has a
-    ``job``, wait for that job instead of starting a new job. If ``return_after`` is 0, call ``work`` directly.
+    ``job``, wait for that job instead of starting a new job. If ``return_after`` in ``params`` is 0, ignore ``job`` and
+    call ``work`` directly.
 
-    :raises QuorumError: ``work`` has failed, or the background process was killed.
+    :raises QuorumError: ``work`` has failed, or the background process is gone or belongs to another user.
     """
     if not params["return_after"]:
         return work()

@@ -56,7 +56,10 @@ def _values_in(secret: t.Any) -> t.Iterable[t.Any]:
 def _replace_secrets(
     specs: t.Mapping[str, t.Mapping[str, t.Any]], options: t.Mapping[str, t.Any], secrets: list[tuple[str, t.Any]]
 ) -> dict[str, t.Any]:
-    """Return the options and suboptions with a placeholder for each secret, and add the secrets to ``secrets``."""
+    """Return a copy of the options and suboptions with a placeholder for each nonempty ``no_log`` value.
+
+    Each replaced value is appended to ``secrets`` as (option name, value). Aliases count like their options.
+    """
     spec_by_name = {alias: spec for name, spec in specs.items() for alias in (name, *spec.get("aliases", ()))}
     shown = dict(options)
     for name, value in options.items():

@@ -243,11 +243,11 @@ class Servers:
             return False, error.message
 
     def members(self, url: str, peers: t.Iterable[str]) -> tuple[Member, ...]:
-        """Return the member list from the server at ``url``, or from ``peers`` if the server rejects the request.
+        """Return the member list from the server at ``url``, or from the first of the ``peers`` that answers.
 
-        A learner does not return the member list.
+        The peers are only asked if the server rejects the request, as a learner does.
 
-        :raises ClientError: no server has returned the list.
+        :raises ClientError: the server has failed in another way, or has rejected the request and no peer has answered.
         """
         try:
             return self.client(url).members(timeout=LOGIN_TIMEOUT_SECONDS)

@@ -53,11 +53,14 @@ def _is_full(status: Status) -> bool:
 
 
 def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode: bool) -> UpdateResult:
-    """Defragment the member after the quorum gate, if it has enough free space to reclaim or NOSPACE is raised.
+    """Defragment the member if necessary, and return the actions, which check mode only predicts.
 
-    Abandoned copies of the database are removed first. If NOSPACE is raised, also compact the history before and disarm
-    the alarm afterwards, as the request specifies. Return the actions, which check mode only predicts.
+    1. If NOSPACE is raised and the request has ``compact``, discard the history up to the current revision.
+    2. If NOSPACE is raised, or the database reaches the request's ``min_size`` and ``min_free``, remove abandoned
+       copies of the database, check the disk space, pass the quorum gate, and defragment.
+    3. If NOSPACE is raised and the request has ``disarm``, disarm the alarm, provided that the voters have space.
 
+    :raises InvalidInput: the database file does not exist.
     :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
     :raises ClientError: the member does not answer, or rejects a request.
     """
@@ -113,9 +116,10 @@ def _run(access: ClusterAccess, request: DefragmentRequest, servers: Servers, re
 
 
 def _refuse_without_space(database: str, status: Status, *, check_mode: bool) -> None:
-    """Remove abandoned copies of the database, and check that the disk has space for a new copy.
+    """Remove abandoned copies of the database, and check that the disk has 110 % of the size in use free.
 
-    etcd writes the copy next to the database. If the copy fills the disk, the server fails at one of its next writes.
+    etcd writes a new copy next to the database. If the copy fills the disk, the server fails at one of its next writes.
+    Check mode removes nothing, and counts the abandoned copies as free space.
 
     :raises InvalidInput: the database file does not exist.
     :raises Refused: the disk has too little free space.
@@ -154,11 +158,11 @@ def _remove_abandoned_copies(directory: str, *, check_mode: bool) -> int:
 
 
 def disarm(servers: Servers, url: str, result: UpdateResult) -> None:
-    """Disarm NOSPACE if every voter that answers has space, and verify that writes work.
+    """Disarm NOSPACE if every voter that answers has space, verify that writes work, and add the action to ``result``.
 
-    If a voter is still full, or another kind of alarm is raised, only add a warning to ``result``. ``url`` is a voter's
-    client URL. The test write is a lease that is revoked at once: every user may grant a lease, and it leaves no key or
-    revision.
+    Do nothing if NOSPACE is not raised. If another kind of alarm is raised too, or a voter is still full, only add a
+    warning to ``result``. ``url`` is a voter's client URL. The test write is a lease that is revoked at once: every
+    user may grant a lease, and it leaves no key or revision.
 
     :raises ClientError: the write failed, or this user may not disarm alarms.
     """

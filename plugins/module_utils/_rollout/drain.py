@@ -100,9 +100,11 @@ class Drain:
         return self._result
 
     def end(self, former_boot: str = "") -> UpdateResult:
-        """Remove the drain marker, start the server unless it is running, and wait until it is healthy.
+        """Remove the drain marker, start the server unless it is running or starting, and wait until it is healthy.
 
-        Nothing is started on a host that has never been a member.
+        Only the marker is removed if the service does not exist, or if the host has never been a member: it has no
+        data, the request has no member ID, and its files show no formed cluster. Check mode makes the checks and
+        reports the start, but changes nothing and does not wait until the server is healthy.
 
         :param former_boot: the boot ID before the reboot. If it is given, the current boot ID must differ.
         :raises Refused: the machine has not rebooted. Nothing was changed.

@@ -79,13 +79,19 @@ class Gate:
     def wait(self, environment: t.Mapping[str, str], member_id: str) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
 
-        If the member is the leader, then transfer the leadership. A member that stays unhealthy passes without the
-        lock, unless the quorum may depend on it. With ``allow_downtime``, the member also passes without a safe quorum:
-        after ``GRACE_SECONDS``, or at once if waiting cannot help. Expected downtime is recorded in the result.
+        With ``everyone``, all other voters must be healthy. The wait can also end in two other ways:
+
+        * With ``allow_downtime``, the member passes without a safe quorum: after ``GRACE_SECONDS``, or at once if the
+          cluster is too small to tolerate a restart. Expected downtime is recorded in the result.
+        * A member that stays unhealthy for about the length of an election passes without the lock. This does not apply
+          if other voters are healthy but too few to pass the gate, or if ``everyone`` is set and the request has peers.
+
+        After passing, transfer the leadership if the member is the leader.
 
         :param environment: the settings that the member's server is running with.
         :param member_id: the ID in the member's data, which is used if the server does not report its ID.
-        :raises Refused: the member cannot be stopped safely within ``gate_timeout``, or the user is denied access.
+        :raises Refused: the member cannot be stopped safely or the lock stays taken for ``gate_timeout``, or the user
+            is denied access.
         """
         request, clock = self.request, self.context.clock
         waiting = Waiting("a quorum without this member", clock.monotonic(), request.gate_timeout)
@@ -157,10 +163,14 @@ class Gate:
             )
 
     def _refusal(self, reason: str, *, busy: bool, unanswered: bool) -> Refused:
-        """Build the error for a timeout at the gate.
+        """Build the temporary error for a timeout at the gate, with ``reason`` and a remedy.
 
-        :param busy: the quorum is safe, but the cluster lock could not be acquired.
-        :param unanswered: this member is healthy, but no server has returned the member list.
+        By default, the remedy is to restore the other members or to allow downtime.
+
+        :param busy: the quorum is safe, but the cluster lock could not be acquired. The remedy is then about the lock,
+            and ``unanswered`` is ignored.
+        :param unanswered: this member is healthy, but no server has returned the member list. The remedy is then to
+            restore the other members or the connection to them.
         """
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
@@ -181,9 +191,13 @@ class Gate:
     def _acquire_lock(self, view: _View, environment: t.Mapping[str, str]) -> str:
         """Try to acquire the cluster lock. Return an empty string to proceed, otherwise the reason to wait.
 
+        The lock is taken through the other healthy members, or through this server if there are none. The reasons to
+        wait are that another run holds the lock, that no member is reachable, or that the request fails.
+
         If the database is full or the login fails, proceed without the lock and add a note, unless ``everyone`` is set.
 
-        :raises Refused: the user may not write the lock key, or ``everyone`` is set and the lock cannot be written.
+        :raises Refused: the user may not write the lock key, or ``everyone`` is set and the database is full or the
+            login fails.
         """
         # Without other members, the lock is held through the server's own URL, which the restart may change.
         own = dict.fromkeys((local_url(environment), self.request.url))
@@ -209,8 +223,11 @@ class Gate:
     def _observe_cluster(self, environment: t.Mapping[str, str], member_id: str) -> _View:
         """Check this member, then the other voters at their advertised URLs and at the request's ``peers``.
 
-        Return the member list, the healthy members, and which healthy members accept peer connections. If this member
-        returns no member list, the list comes from ``peers``.
+        Return the member list, the healthy members with their client URLs, and which healthy members accept peer
+        connections. If this member returns no member list, the list comes from ``peers``.
+
+        The result also has this member's health, any error, whether it is the leader, and its ID: the ID that the
+        server reports, or else ``member_id``, or else the ID in the request.
         """
         local = self.servers.observe(local_url(environment))
         member_id = (local.status.member_id if local.status else "") or member_id or self.request.member_id
@@ -250,8 +267,9 @@ class Gate:
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
         """Transfer the leadership to a healthy voter, preferring reachable voters and then ``transfer_to``.
 
-        Wait until the server reports another leader, and record the action. A failure or timeout only adds a note to
-        the result: the restart then causes an election, but loses no data.
+        Wait until the server reports another leader, and record the action. A failure, a timeout or the lack of another
+        healthy voter only adds a note to the result: the restart then causes an election, but loses no data. Nothing
+        happens in a cluster of one member.
         """
         targets = [
             member

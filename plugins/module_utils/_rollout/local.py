@@ -69,8 +69,11 @@ def build_context(
 def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Callable[[], UpdateResult]) -> UpdateResult:
     """Call ``change`` while holding the lock of the instance, record the outcome in ``changes.log``, and return it.
 
+    The wait for the lock is limited to ``gate_timeout`` plus ``start_timeout``.
+
     A ``ServerFailed`` error is recorded too, and raised again. A successful call is not recorded in check mode, in the
-    phase ``wait``, or if it has changed nothing. The entry names the changed settings, except for an adoption.
+    phase ``wait``, or if it has changed nothing. The entry has the option ``reason`` or else the actions, and names the
+    changed settings, except for an adoption.
     """
     longest_update_seconds = options["gate_timeout"] + options["start_timeout"]
     reason, run = options.get("reason"), options.get("run")

@@ -86,7 +86,11 @@ class RaftSnapshot:
             clock.sleep(FIRST_PAUSE_SECONDS)
 
     def is_being_taken(self, files: ObservedFiles) -> bool:
-        """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run."""
+        """Return whether the files are the temporary configuration for a raft snapshot, left by a killed run.
+
+        That is the case if ``previous/`` exists, and ``files`` has the previous release and the previous settings plus
+        a ``snapshot-count`` of any value.
+        """
         previous = self.wait.context.files.previous()
         if previous is None or release_name(previous.release) != files.release:
             return False

@@ -45,7 +45,9 @@ def reconnect(
 ) -> list[str]:
     """Run a temporary server for this member, and update the member list to the ``present`` peer URLs.
 
-    Return a description of each change.
+    Only members that this member's data lists with other URLs are changed. A relay redirects their old addresses to the
+    new addresses, so that the server can reach a quorum. If a new URL is an old URL of a moved member, an equivalent
+    spelling is set first. Return a description of each member's change.
 
     :param environment: the member's settings.
     :param owner: the user and group ID of the temporary server.
@@ -53,6 +55,7 @@ def reconnect(
     :param clients: clients for the other members.
     :param limit: the timeout in seconds, which starts once the server has read its data.
     :raises Refused: there was no quorum in time.
+    :raises Unavailable: a change was not applied in time.
     :raises SnapshotError: etcd does not start, or exits.
     """
     listed = datadir.observe(
@@ -132,7 +135,11 @@ def _update_peer_urls(
 
 
 def address_redirects(listed: t.Mapping[str, Urls], moved: t.Mapping[str, Urls]) -> dict[str, str]:
-    """Map each old ``HOST:PORT`` of a moved member to its first new ``HOST:PORT``, for the relay."""
+    """Map each old ``HOST:PORT`` of a moved member to its first new ``HOST:PORT``, for the relay.
+
+    ``listed`` has the old peer URLs and ``moved`` has the new peer URLs, by member ID. A URL that the member keeps is
+    left out.
+    """
     return {
         host_and_port(url): host_and_port(urls[0])
         for member_id, urls in moved.items()

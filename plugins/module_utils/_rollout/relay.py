@@ -34,7 +34,8 @@ def reachable(urls: t.Iterable[str], timeout: float) -> frozenset[str]:
 def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
     """Return the URLs that this machine's packets do not reach, with the reasons. All URLs are tried in parallel.
 
-    A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet.
+    A refused connection does not count as blocked: it shows that packets arrive, and that no server listens yet. An
+    invalid URL or an unresolvable host name does not count either.
     """
     return {
         url: "timed out" if isinstance(error, socket.timeout) else error.strerror or str(error)

@@ -46,8 +46,14 @@ class Relocation:
     def observe(self, settings: t.Mapping[str, str], *, running: bool) -> ObservedData:
         """Observe the member's data, wherever it currently is.
 
-        That is normally in the directories in ``settings``, with which the server runs or would start. The data is
-        looked for at the new location if a restore or a person has already moved it, or if the member has no data yet.
+        That is normally in the directories in ``settings``, with which the server runs or would start. If the desired
+        directories differ from these, the first case that applies decides:
+
+        1. If the desired directories have data from a later restore, return that data.
+        2. If a person has moved the data, return it from its new place, unless it may be outdated.
+        3. If there is no data and no sign of a move, return the state of the desired directories.
+
+        :param running: whether the server is running, which is needed to judge a move by a person.
         """
         present = self._places(settings)
         desired = self._context.data(*self._desired)
@@ -61,7 +67,7 @@ class Relocation:
     def validate(self, data: ObservedData) -> tuple[DataMove, ...]:
         """Return the moves that bring the data to the desired directories.
 
-        The result is empty if nothing has to move.
+        The result is empty if there is no data, or if the data is already there.
 
         :raises Refused: a directory cannot be moved.
         """

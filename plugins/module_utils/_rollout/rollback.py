@@ -27,7 +27,8 @@ from .wait import ExpectedProcess, NotHealthy, RejectsLeader, StartQueued, Wait,
 def _awaited_condition(log: t.Sequence[str]) -> str:
     """Return the condition under which a server that keeps exiting will start without help, or an empty string.
 
-    The service manager restarts such a server until then, and stopping the service would end those attempts.
+    The condition is free space if ``log`` reports a full disk, or else the host's address if the server could not bind
+    to it. The service manager restarts such a server until then, and stopping the service would end those attempts.
     """
     text = "\n".join(log)
     if reports_full_disk(text):
@@ -49,10 +50,14 @@ class Rollback:
     def undo(self, process: ObservedProcess | None, error: QuorumError) -> QuorumError:
         """Roll back an update that could not write its files or start the server. Return the error to raise.
 
-        If the old ``process`` is still running, it keeps running, and only its previous files are restored.
+        The first case that applies decides:
 
-        Otherwise the rollback is left to ``fail``. If the files have not changed, nothing is restored and ``error`` is
-        returned unchanged, but a server that the update has stopped is started again.
+        1. If there is no previous configuration, or it equals the current files, return ``error`` unchanged. If the old
+           ``process`` still runs, remove ``previous/``. If that process has been stopped, try to start the server
+           again.
+        2. If the old ``process`` is not running, leave the rollback and the error to ``fail``.
+        3. Otherwise restore the previous files and unit while the server keeps running, and return ``error`` with the
+           outcome added to its message.
         """
         context, previous = self.context, self.context.files.previous()
         runs = process is not None and context.observe(process.pid) is not None
@@ -145,9 +150,13 @@ class Rollback:
     def _obstacle(self, previous: _instance.PreviousFiles) -> str:
         """Return why the previous release must not run again, or an empty string if it may.
 
-        Only an update to a newer minor version has an obstacle: the members report that the cluster version is newer
-        than the previous release, or no member reports the cluster version although the restart has passed the quorum
-        gate. A previous release whose version is unknown is an obstacle too.
+        The first rule that applies decides:
+
+        1. It may run if the server was managed, and had the desired release or no recorded release.
+        2. It may run if its minor version is not older than the desired version.
+        3. It must not run if its version is unknown.
+        4. If this member or a peer reports the cluster version, it must not run if that minor version is newer.
+        5. Without a cluster version, it must not run if the request has peers and ``wait_for_quorum``.
         """
         if previous.release in (None, self.request.release) and not previous.unmanaged:
             return ""
@@ -228,8 +237,13 @@ class Rollback:
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
         """Choose the remedy for a failed update, based on the kind of failure and the server's log.
 
-        The remedies are, by priority: fix the failed peers; keep a copy of the data of a server that rejects the
-        leader; restart a silent server; replace a member with damaged data; fix the cause that etcd reports.
+        The first remedy that applies is returned:
+
+        1. If the request names failed peers, fix them.
+        2. If the server rejects the leader's entries and was not ``rolled_back``, keep a copy of its data.
+        3. If the server is alive, has an empty log and was not ``rolled_back``, restart it.
+        4. If the log reports damaged data and the member's name is known, replace the member.
+        5. Otherwise fix the cause that etcd reports.
         """
         if self.request.failed_peers:
             return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."

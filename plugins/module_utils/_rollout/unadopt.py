@@ -72,8 +72,12 @@ class Unadoption:
     def _run(self) -> None:
         """Check the previous unit, switch the server to it, wait for health, and remove the collection's files.
 
-        See ``run`` for the errors, check mode and the recovery after a failure. The switch is skipped if an interrupted
-        run has already started the previous unit. The caller releases the cluster lock.
+        If no previous unit is saved, raise ``Refused`` for a managed instance, and do nothing for any other instance.
+        ``Refused`` is also raised if the previous unit's etcd version, URL schemes or certificates no longer fit the
+        cluster. Check mode ends after these checks.
+
+        The switch is skipped if an interrupted run has already started the previous unit. If the start or the health
+        check fails, try to return to the collection's unit, and raise an error. The caller releases the cluster lock.
         """
         context = self._context
         former = context.files.former()
@@ -116,7 +120,11 @@ class Unadoption:
         context.files.end_adoption(new_process.environment)
 
     def _previous_settings(self) -> dict[str, str]:
-        """Return the current settings with the data and WAL directories that the server had before the adoption."""
+        """Return the current settings with the data and WAL directories that the server had before the adoption.
+
+        ``ETCD_WAL_DIR`` is left out if the WAL was at its default location. If the original directories are unknown,
+        return the current settings unchanged.
+        """
         places = original_directories(self._context.files)
         if places is None:
             return self._settings
@@ -142,7 +150,8 @@ class Unadoption:
     def _refuse_other_listeners(self, former: PreviousFiles, environment: t.Mapping[str, str]) -> None:
         """Raise ``Refused`` if the server now listens with a scheme, http or https, that its previous unit lacks.
 
-        Clients or members could then not connect to the previous unit. ``environment`` has the current settings.
+        Clients or members could then not connect to the previous unit. ``environment`` has the current settings. Client
+        and peer listeners are compared separately, and only if the previous unit's URLs for them are known.
         """
         for name, who in _CONNECTING.items():
             before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))

@@ -144,7 +144,14 @@ class ServerUpdate:
         return self._observe()
 
     def _observe(self) -> _HostState:
-        """Observe the service, process, files and data, and record the pending changes and the diff in the result."""
+        """Observe the service, process, files and data, and return them with the pending changes of a running server.
+
+        The pending changes are the differences between the process and the desired server or, if there are none, the
+        changes of its unit. During a bootstrap, a server without data is also compared with the bootstrap settings. A
+        server that is down has no pending changes.
+
+        The pending changes, the member ID and the diff are recorded in the result.
+        """
         context, request = self._context, self._request
         service = context.service.observed()
         process = context.observe(service.main_pid)
@@ -173,7 +180,11 @@ class ServerUpdate:
         return host
 
     def _record_diff(self, host: _HostState) -> None:
-        """Record the environment, release, unit and bootstrap settings that differ in ``before`` and ``after``."""
+        """Record the environment, release, unit and bootstrap settings that differ in ``before`` and ``after``.
+
+        Secrets are redacted. The bootstrap settings are only compared if the request has them, and the member has no
+        data or still has ``bootstrap.env``.
+        """
         request = self._request
         present_and_desired: dict[str, tuple[t.Any, t.Any]] = {
             "environment": (host.files.environment or {}, _environment.redact(request.environment)),
@@ -198,9 +209,10 @@ class ServerUpdate:
     def _validate(self, host: _HostState) -> None:
         """Check that the update is safe, before anything is changed.
 
-        :raises Refused: the plan is outdated, the data belongs to another member, or the server is drained. If the
-            server has to start or restart, also: its data is lost or cannot be moved, a port is in use, the binary has
-            the wrong version, a drop-in overrides its settings, or the action is only ``sync_files``.
+        :raises Refused: another run has changed the server since the plan, the data belongs to another member, or the
+            server is down and drained. If the server has to start or restart, also: it has neither data nor bootstrap
+            settings, its data cannot be moved, a port is in use, the binary has the wrong version, a drop-in overrides
+            its settings, or the action is only ``sync_files``.
         """
         self._refuse_outdated_plan(host)
         request, data = self._request, host.data
@@ -243,9 +255,13 @@ class ServerUpdate:
             )
 
     def _refuse_outdated_plan(self, host: _HostState) -> None:
-        """Raise ``Refused`` if the update would undo a change that another run has made since this run's plan.
+        """Raise ``Refused`` if another run has changed the server since the plan, and the update may undo that.
 
-        This run's own changes are ignored: it may have removed a member through this host.
+        The error is raised if the last entry of another run in ``changes.log`` is newer than the request's
+        ``last_change``, and this update would change the environment or the release. Without ``last_change``, nothing
+        is checked.
+
+        This run's own entries are ignored: it may have removed a member through this host.
         """
         seen, run = self._request.last_change, self._request.run
         changes = [change for change in host.files.past_changes if not (run and change.run == run)]
@@ -273,9 +289,9 @@ class ServerUpdate:
             )
 
     def _validate_binary(self, host: _HostState) -> None:
-        """Raise ``Refused`` unless the binary that is about to start reports the desired version.
+        """Raise ``Refused`` if the binary that is about to start reports no version, or not the requested version.
 
-        A newer binary could upgrade the data irreversibly.
+        A newer binary could upgrade the data irreversibly. If the request has no version, any reported version passes.
 
         The check is skipped if the running server keeps its release, or if the release is not installed.
         """
@@ -342,7 +358,12 @@ class ServerUpdate:
         return host
 
     def _is_unmanaged(self, host: _HostState) -> bool:
-        """Return whether another tool has run this server with its data, and could run it again after a rollback."""
+        """Return whether another tool has run this server with its data, and could run it again after a rollback.
+
+        The server must have data, and neither ``etcd.env`` nor ``bootstrap.env``. It is then unmanaged if it is running
+        or has a supervisor. Otherwise it is unmanaged only if it has a unit that does not read the collection's files,
+        and its data does not come from a restore.
+        """
         if not host.data.initialised or host.files.environment is not None or host.files.bootstrap is not None:
             return False
         if host.process is not None or host.keeper is not None:
@@ -353,8 +374,13 @@ class ServerUpdate:
     def _prepare_version_change(self, host: _HostState) -> None:
         """Enable or cancel a downgrade as requested, or wait until the cluster version allows a new release.
 
-        A downgrade is enabled only if the server is about to start or restart. Check mode does not wait, and only
-        validates a downgrade.
+        The first case that applies is run:
+
+        1. If the request cancels a downgrade, cancel it. Check mode only records that.
+        2. If the request has a downgrade and the server is about to start or restart, enable the downgrade. Check mode
+           only validates it.
+        3. If the request has a downgrade although the server keeps running, or if a server with data is about to start
+           with another release, wait until the cluster version allows the desired version. Check mode does not wait.
 
         :raises Refused: the cluster is not ready within ``gate_timeout``.
         """
@@ -380,7 +406,11 @@ class ServerUpdate:
                 change.wait_for_upgrade(desired)
 
     def _take_snapshot(self, host: _HostState) -> _HostState:
-        """Restart the previous release so that it takes a raft snapshot, and return the host's new state."""
+        """Restart the previous release so that it takes a raft snapshot, and return the host's new state.
+
+        The cluster lock is confirmed before a running server stops. Check mode only records the action, and returns
+        ``host``.
+        """
         self._record(f"restart {host.service.name} with its previous release to take a raft snapshot")
         if self._check_mode:
             return host
@@ -390,7 +420,13 @@ class ServerUpdate:
         return dataclasses.replace(host, process=process, pending=self._desired.differs(process), data=data)
 
     def _move_data(self, host: _HostState) -> None:
-        """Stop the server and transfer its data, if the desired directories differ from the current directories."""
+        """Stop the server and transfer its data, if it has data outside the desired directories, and record the moves.
+
+        Before that, link the desired release if no release is linked yet, and confirm the cluster lock if the server is
+        running. Check mode only records the moves.
+
+        :raises Refused: a directory cannot be moved, or the cluster lock has expired.
+        """
         moves = self._relocation.validate(host.data)
         if moves and not self._check_mode:
             if host.files.release is None:
@@ -428,10 +464,13 @@ class ServerUpdate:
             self._context.service.restart()
 
     def _finish_interrupted(self, host: _HostState) -> None:
-        """Complete a killed update if its server is running with the written files and is healthy.
+        """Complete a killed update if ``previous/`` exists and the server is healthy with the written files.
 
         ``previous/`` and the unused data directories are removed, so the running configuration becomes the target of
-        the next rollback. The temporary configuration for a raft snapshot is not completed.
+        the next rollback. Check mode only records the action.
+
+        Nothing is done if the process differs from the written environment or release, or if a change of the unit is
+        pending. The temporary configuration for a raft snapshot is not completed either.
         """
         files = host.files
         if not files.previous or host.process is None or files.environment is None or files.release is None:
@@ -456,9 +495,15 @@ class ServerUpdate:
     def _waits_for_quorum(self, host: _HostState) -> bool:
         """Return whether a restart must pass the quorum gate.
 
-        It must if the request says so, or if the plan did not expect a restart but the server may be healthy.
+        The first rule that applies decides:
 
-        :raises Refused: the server may be healthy, but other members restart at the same time.
+        1. It must if the request has ``wait_for_quorum``.
+        2. It need not if the planned action is ``restart``, or if the server is down.
+        3. Otherwise the plan did not expect a restart. The server is queried, and must pass the gate if it may be
+           healthy.
+
+        :raises Refused: in the last case, the server may be healthy, but the request is ``simultaneous``: other members
+            restart at the same time.
         """
         request = self._request
         if request.wait_for_quorum:
@@ -533,7 +578,11 @@ class ServerUpdate:
             self._result.notes += [] if dry else context.keepers.retire(host.service.keeper)
 
     def _write_bootstrap(self, host: _HostState) -> None:
-        """Write ``bootstrap.env`` before a member's first start, or remove it on request if the member has data."""
+        """Write or remove ``bootstrap.env`` according to the request's bootstrap settings, and record any change.
+
+        Settings are written if the member has no data, or still has that file. An empty mapping removes the file if the
+        member has data. ``None`` changes nothing.
+        """
         desired, files = self._request.bootstrap, self._context.files
         stays_unformed = not host.data.initialised or host.files.bootstrap is not None
         if desired and stays_unformed and files.write_bootstrap(desired):
@@ -542,7 +591,7 @@ class ServerUpdate:
             self._record(f"remove {files.path(_instance.BOOTSTRAP)}, as there is data to start from")
 
     def _write_user(self) -> None:
-        """Create the server's system user if it is missing."""
+        """Create the server's system user and group if either is missing. Check mode only records the action."""
         owner = self._context.owner
         if not owner.missing():
             return
@@ -580,9 +629,11 @@ class ServerUpdate:
     def _finish(self, host: _HostState) -> None:
         """Wait until the server is healthy and clean up, or roll back if it fails.
 
-        After ``return_after`` seconds, only mark the result as ``waiting``.
+        The result gets the PID and the member ID. After ``return_after`` seconds, only mark the result as ``waiting``,
+        with its progress.
 
-        :raises Refused: in the phase ``wait``, the update has not started, or another run has changed the settings.
+        :raises Refused: in the phase ``wait``, the running server needs a restart but ``previous/`` does not exist, or
+            ``etcd.env`` differs from the desired settings.
         :raises ServerFailed: the server did not become healthy.
         """
         old = host.process.pid if host.process is not None and self._needs_restart(host) else 0
@@ -626,7 +677,12 @@ class ServerUpdate:
             self._record("complete an interrupted update" if self._phase == "turn" else "wait until healthy")
 
     def _predict_finish(self, host: _HostState) -> None:
-        """Record, for check mode, the actions that would follow once the server is healthy."""
+        """Record, for check mode, the actions that would follow once the server is healthy.
+
+        A requested disarm of NOSPACE is always recorded. The rest applies only to a running server that needs no
+        restart: its PID is recorded and, if it is healthy now, so is the removal of a leftover ``bootstrap.env`` or
+        ``previous/``.
+        """
         if self._request.disarm:
             self._record("disarm NOSPACE if every member has space")
         if host.process is None or self._needs_restart(host):

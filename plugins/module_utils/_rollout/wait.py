@@ -62,7 +62,10 @@ class ExpectedProcess:
     unmanaged: bool = False
 
     def differs(self, process: ObservedProcess) -> tuple[Change, ...]:
-        """Return how a process differs in flags, environment and executable. The result is empty if it matches."""
+        """Return how a process differs in flags, environment and executable. The result is empty if it matches.
+
+        A binary that has been replaced on disk counts as a difference. If ``unmanaged`` is set, every process matches.
+        """
         if self.unmanaged:
             return ()
         changes = [*flag_changes(process), *_environment.changes(process.environment, self.environment)]
@@ -272,7 +275,8 @@ class Wait:
     def _probe(self, expected: ExpectedProcess, url: str, timeout: float) -> tuple[bool, str]:
         """Check once whether the server is healthy and listed as a started member.
 
-        Return ``(True, member ID)`` or ``(False, reason)``. The ID is empty if the user may not read it.
+        Return ``(True, member ID)`` or ``(False, reason)``. If a healthy server denies this user access, return
+        ``(True, "")`` without the remaining checks.
 
         :raises NotHealthy: the server has the wrong version or member ID, so waiting will not help.
         """
@@ -324,9 +328,10 @@ class _Rejection:
         self.term = 0
 
     def check(self, process: ObservedProcess) -> int:
-        """Check, if a check is due, whether the server rejects the leader's entries. Return the updated ``term``.
+        """Return the raft term in which the server rejects the leader's entries, or 0, and store it in ``term``.
 
-        The data and the peers are examined only if the log shows that the process has failed to publish itself.
+        Until the check interval has passed, the stored value is returned. The data and the peers are examined only if
+        the log shows that the process has failed to publish itself. Otherwise the term is 0.
         """
         context, request = self._wait.context, self._wait.request
         if context.clock.monotonic() - self._checked >= self._interval_seconds:
@@ -367,9 +372,10 @@ class _Watch:
         return bool(self._old) and not self.since
 
     def step(self) -> ObservedProcess | None:
-        """Poll once, and return the new main process, or ``None`` if it is not running yet.
+        """Poll once, and return the new main process, or ``None`` if it is not running or the old process still is.
 
-        Also count exits and update ``failed``. The service manager is queried only if the known process is gone.
+        The service manager is queried only if no new process is known, or if the known process is gone. The query also
+        counts exits and restarts, and updates ``failed`` and ``queued_behind``.
         """
         if self.stopping:
             if self._context.observe(self._old) is not None:
@@ -399,7 +405,11 @@ class _Watch:
         return None
 
     def _note_failure(self, observed: ObservedService, *, had_process: bool) -> None:
-        """Set ``failed`` if the service has no main process and will not start one."""
+        """Set ``failed`` if a service without a main process will not start one.
+
+        A queued start is never a failure. Otherwise the service has failed if its state is ``failed``, or if it is
+        ``inactive`` and has had a process, has exited before, or has been inactive for ``MAX_INACTIVE_SECONDS``.
+        """
         if observed.queued:
             self._idle_since = None
         elif observed.state == "failed":
@@ -413,7 +423,10 @@ class _Watch:
                 self.failed = "it did not stay up"
 
     def _count_restarts(self, restarts: int) -> None:
-        """Set ``failed`` if systemd has restarted the service twice, as when a command before the server fails."""
+        """Set ``failed`` if systemd's counter ``restarts`` has risen by ``MAX_EXITS`` or more since the first call.
+
+        That happens, for example, when a command before the server fails.
+        """
         if self._restarts is None:
             self._restarts = restarts
         if restarts - self._restarts >= MAX_EXITS:

@@ -57,8 +57,9 @@ class AdoptableService(Service):
     def observe(self, pid: int) -> ObservedProcess | None:
         """Return the state of the etcd process with a PID from ``observed``, or ``None`` if it has exited.
 
-        For an unmanaged server, the result has absolute paths as this host sees them, and includes its
-        ``surroundings``.
+        If the collection does not manage the instance, the paths in the settings are made absolute, and the result
+        includes the server's ``surroundings``. If a supervisor is known for the PID, the result includes it, and has
+        paths and listen URLs as this host sees them.
         """
         process, keeper = self._systemd.observe(pid), self._supervisor_by_pid.get(pid)
         if process is None:
@@ -85,7 +86,8 @@ class AdoptableService(Service):
     def pause(self) -> None:
         """Stop the unit and the server, but leave the restart policy of the server's container unchanged.
 
-        A static pod is stopped permanently.
+        The server's supervisor is asked to stop it only if that supervisor has no unit. A static pod is stopped
+        permanently.
         """
         observed = self.observed()
         self._systemd.stop()
@@ -133,10 +135,15 @@ class AdoptableService(Service):
     def _with_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.
 
-        If the server runs in a container, it becomes the active main process, and its supervisor is remembered. The
-        main process of another tool's unit may only be waiting for that container. If a rollback has asked a supervisor
-        to restart the server, the state is ``activating``. Otherwise, if the server is down, the supervisor that could
-        start it is added.
+        The first case that applies decides:
+
+        1. If the unit's main process is etcd outside a container, the state is unchanged.
+        2. If a server in a container uses the instance's data and has a supervisor, that server becomes the active main
+           process, and its supervisor is remembered. The main process of another tool's unit may only be waiting for
+           that container.
+        3. If a rollback has asked a supervisor to restart the server and the unit has not failed, the state is
+           ``activating``, without a main process.
+        4. Otherwise the supervisor that could start the server, if any, is added to the state.
         """
         if _process.is_etcd(observed.main_pid) and not _process.in_container(observed.main_pid):
             return observed
@@ -156,8 +163,10 @@ class AdoptableService(Service):
         For example, kubeadm rewrites the manifest, and the kubelet may then start before the unit at boot. Kubespray
         rewrites its unit.
 
-        If that supervisor's server has the WAL open, it becomes the active main process, and its supervisor is
-        remembered. Otherwise an active manifest only adds the supervisor to the state.
+        The state is unchanged if no previous supervisor is on record, or if the unit's main process is etcd and the
+        supervisor has no active manifest. Otherwise, if a supervised server in a container has the instance's WAL open,
+        it becomes the active main process, and its supervisor is remembered. Without such a server, an active manifest
+        only adds the supervisor to the state.
         """
         keeper = self._previous_supervisor()
         has_manifest = keeper is not None and has_active_manifest(keeper)
@@ -181,7 +190,10 @@ class AdoptableService(Service):
         return former.keeper if former is not None else None
 
     def _returning_supervisor(self) -> Supervisor | None:
-        """Return the supervisor that a rollback has asked to restart its server, which takes a while, or ``None``."""
+        """Return the supervisor saved in ``previous/`` if the current unit equals the saved unit, or else ``None``.
+
+        That is the state after a rollback has asked the supervisor to restart its server, which takes a while.
+        """
         previous = self._files.previous()
         return previous.keeper if previous is not None and previous.unit == self.unit() else None
 

@@ -30,8 +30,9 @@ _SYSTEM_CONTAINER_CGROUP = re.compile(
 def find_owning_product(pid: int) -> Supervisor | None:
     """Return the product that a server is part of, as a supervisor whose ``problem`` prevents an adoption.
 
-    The products are RKE 2, OpenShift, k0s, a snap, a system container, a Kubernetes pod that is not static, and NixOS.
-    Return ``None`` for any other server, such as a static pod of kubeadm.
+    The products are, in order of precedence: k0s, a snap, a system container, RKE 2 or OpenShift, a Kubernetes pod that
+    is not static, and NixOS, which owns every other server on such a host. Return ``None`` for any other server, such
+    as a static pod of kubeadm.
     """
     words = _process.arguments(pid) or ()
     name = next((name for sign, name in _DISTRIBUTIONS.items() if sign in " ".join(words)), "")

@@ -58,9 +58,12 @@ def read_surroundings(
 ) -> dict[str, tuple[str, ...]]:
     """Return the runtime settings that a server would lose if the collection's unit replaced its unit or container.
 
-    The settings come from ``unit``, the process's environment and output, the other commands in its unit, and the
-    options and network neighbours of its container. The result maps each setting, such as a unit directive, to its
-    values. Settings in ``drop_ins`` are left out, because drop-ins stay in effect.
+    The settings come from ``unit``, and from the process's environment and output. Without a ``keeper``, the other
+    commands in the process's unit are added. With Docker or Podman as the ``keeper``, the container's options and
+    network neighbours are added instead. Nothing is added for the kubelet.
+
+    The result maps each setting, such as a unit directive, to its values. Settings in ``drop_ins`` are left out,
+    because drop-ins stay in effect.
     """
     own = {
         **unit_directives(unit),
@@ -77,7 +80,10 @@ def read_surroundings(
 
 
 def _neighbours(engine: Engine, container: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the names of the running containers that share a network with DNS with this container."""
+    """Return the sorted names of the running containers in this container's networks, which may include its own name.
+
+    Networks without DNS, such as the default bridge, are ignored.
+    """
     attached = container.get("NetworkSettings", {}).get("Networks") or {}
     networks = [name for name in attached if name not in _NETWORKS_WITHOUT_DNS]
     found = [engine.call("ps", f"--filter=network={name}", "--format={{.Names}}")[1].split() for name in networks]

@@ -81,7 +81,11 @@ def _find_pod(words: t.Sequence[str]) -> Supervisor | None:
 
 
 def manifest_directory(kubelet: t.Sequence[str]) -> str:
-    """Return the manifest directory from the ``kubelet`` command line or its configuration, or kubeadm's default."""
+    """Return the manifest directory of the kubelet with this command line.
+
+    The option ``--pod-manifest-path`` takes precedence over ``staticPodPath`` in the ``--config`` file. Without either,
+    return kubeadm's default.
+    """
     options: dict[str, str] = {}
     for word, following in zip(kubelet, [*kubelet[1:], ""]):
         match = _OPTION.match(word)

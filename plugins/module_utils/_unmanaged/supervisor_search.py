@@ -70,8 +70,10 @@ def find_supervisor(pid: int, service: str, run: RunCommand) -> Supervisor | Non
 def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
     """Return the problem and remedy if a server would lose its data or its clients without its container.
 
-    That is the case if the data is only in the container, its volume is only mounted while the container runs, its pod
-    does not use the host's network, or its client port is not published. Otherwise both strings are empty.
+    The first problem that applies is returned: the data is only in the container, its volume is only mounted while the
+    container runs, its pod does not use the host's network, or its client port is not among the ``keeper``'s published
+    ports. The last check is skipped if the ``keeper`` has no port mapping (``None``). Without a problem, both strings
+    are empty.
     """
     if not host_data_dir(pid):
         return (
@@ -98,10 +100,12 @@ def _obstacle(pid: int, keeper: Supervisor) -> tuple[str, str]:
 def find_idle_supervisor(data_dir: str, service: Service, run: RunCommand) -> Supervisor | None:
     """Return the supervisor of a stopped server with this data directory, or ``None`` if there is no supervisor.
 
-    The supervisor is the kubelet or a container, and may start the server again at any time. The result includes any
-    problem that prevents ``service`` from replacing it. A directory without member data has no supervisor.
+    The supervisor is the kubelet if a manifest matches, or else a container, and may start the server again at any
+    time. The result includes any problem that prevents ``service`` from replacing it. A directory without member data
+    has no supervisor.
 
-    :param service: the unit that would replace the supervisor. This unit may currently run the container.
+    :param service: the unit that would replace the supervisor. If the unit file mentions the supervisor's kind and
+        name, this unit is recorded as the unit that runs the container.
     """
     if not os.path.isdir(os.path.join(data_dir, "member")):
         return None
@@ -150,9 +154,10 @@ def host_data_dir(pid: int) -> str:
 def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
     """Return the unmanaged Docker or Podman container in which a process runs, as a supervisor, or ``None``.
 
-    The result includes the unit that runs the container, the published ports, and any problem that prevents an
-    adoption: a scheduler would replace the container, its data is in an anonymous volume that is deleted with it, or it
-    shares another container's network.
+    The result includes the unit that runs the container, and the first problem that prevents an adoption: a scheduler
+    would replace the container, its data is in an anonymous volume that is deleted with it, or it shares another
+    container's network. The published ports are included only if there is no problem and the container does not use the
+    host's network.
     """
     ancestors = {pid, *_process.ancestors(pid)}
     for engine in (Engine(name, run) for name in ENGINES):
@@ -194,7 +199,11 @@ def _unsupported_supervisor(pid: int) -> Supervisor:
 
 
 def _find_container_by_data_dir(data_dir: str, run: RunCommand) -> Supervisor | None:
-    """Return the most recently started unmanaged etcd container that mounts this data, as a supervisor, or ``None``."""
+    """Return an unmanaged etcd container that mounts ``data_dir`` or an ancestor, as a supervisor, or ``None``.
+
+    Stopped containers count too. The first engine with such a container is used, and its most recently started
+    container is chosen.
+    """
     path = os.path.realpath(data_dir)
     for engine in (Engine(name, run) for name in ENGINES):
         containers = [
@@ -220,7 +229,9 @@ def _runs_etcd(container: t.Mapping[str, t.Any]) -> bool:
 def _find_client_unit(engine: str, container: t.Mapping[str, t.Any]) -> str:
     """Return the systemd unit whose engine client waits for a container, or an empty string.
 
-    The client's command line may not name the container, so the image and the command are compared, too.
+    The client is the first process named ``engine`` whose arguments have the container's name. Because the name may be
+    missing, a process also matches if its arguments end with the container's image, alone or followed by the
+    container's command.
     """
     name, config = container["Name"].lstrip("/"), container["Config"]
     for pid in _process.all_pids():

@@ -37,13 +37,17 @@ def check(
     is_running: bool,
     seconds: float,
 ) -> ObservedFence:
-    """Probe the other members, and return whether this member may run. A member without data may always run.
+    """Probe the other members, and return whether this member may run.
+
+    The member may run, and nothing is probed, if it has no WAL segments or if its data or TLS files are unreadable. A
+    read error is reported in ``problems``.
 
     In the result, ``stop`` is the reason why the member must not run, and ``doubt`` is the reason why a stopped member
-    should stay down for now. Both are empty if the member may run.
+    should stay down for now. Both are empty if the member may run. ``doubt`` is always empty if ``stop`` is set, if the
+    member ``is_running``, or if the service's override file exists.
 
-    The result also has the fencing record, any problems, the IDs of related clusters, and the peers that have quorum in
-    such a cluster. If the member's data or TLS files are unreadable, the member may run, and the error is a problem.
+    The result also has the fencing record, any problems with the peers, the IDs of other clusters that are related to
+    the member's cluster, and the peers that have quorum in such a cluster.
 
     :param on_host: converts a path of the server to a path on this host.
     :param seconds: how long to wait for an answer.
@@ -73,7 +77,12 @@ def check(
 
 
 def _read_membership(data_dir: str, wal_dir: str, observed: ObservedFence) -> tuple[LocalMember, list[Peer]]:
-    """Return the local member and its peers, from the member's data and the fencing record in ``observed``."""
+    """Return the local member and its peers, from the member's data and the fencing record in ``observed``.
+
+    There is one peer for each URL in the record, and for each valid peer URL in the database's member list, except for
+    the member's own URLs. For a URL that is in both, the member list wins, and the peer is marked ``is_listed``. The
+    member ``has_served`` if any listed member has client URLs.
+    """
     member_id, cluster_id = identity(wal_dir)
     listed = _read_members(data_dir)
     member = LocalMember(

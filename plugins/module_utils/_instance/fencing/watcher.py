@@ -23,7 +23,12 @@ def has_fencing(unit: str | None, service: str) -> bool:
 
 
 def observe_watcher(service: str, run: RunCommand) -> str:
-    """Return the state of a running member's watcher: ``RUNNING``, ``MISSING``, ``FAILING`` or ``OUTDATED``."""
+    """Return the state of a running member's watcher, the unit ``SERVICE-fence.service``.
+
+    The first state that applies is returned: ``MISSING`` if the unit is neither active nor activating, ``FAILING`` if
+    it is waiting for an automatic restart, ``OUTDATED`` if it runs the script of a release without the host tool, and
+    otherwise ``RUNNING``.
+    """
     output = run(["systemctl", "show", "--property=ActiveState,SubState,MainPID", f"{service}-fence.service"])[1]
     shown = dict(line.partition("=")[::2] for line in output.splitlines())
     if shown.get("ActiveState") not in ("active", "activating"):
@@ -36,9 +41,11 @@ def observe_watcher(service: str, run: RunCommand) -> str:
 
 
 def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None:
-    """Restart an outdated watcher, or start a missing watcher with the command from the member's unit.
+    """Start the watcher with the command in the member's ``unit`` if ``state`` is ``MISSING``, or else restart it.
 
-    :raises ServiceError: systemd does not start the watcher.
+    The restart is a ``systemctl try-restart``, which is also used if ``unit`` has no such command.
+
+    :raises ServiceError: the command fails, and the watcher is not running afterwards.
     """
     command = ["systemctl", "try-restart", f"{service}-fence.service"]
     found = _START_COMMAND.search(unit)

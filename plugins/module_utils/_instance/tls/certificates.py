@@ -113,9 +113,11 @@ def observed_certificates(
     on_host: t.Callable[[str], str],
     owner: Reader | None = None,
 ) -> tuple[ObservedCertificate, ...]:
-    """Return the certificates that these environments name, and the certificates in the instance's TLS directory.
+    """Return the certificates that these environments name, and the ``.crt`` files in the instance's TLS directory.
 
-    Each result includes any problem with the certificate, with its key, or with the access to either file.
+    Each file is listed once, with the settings that name it and any problem with the certificate or its key. If an
+    environment whose TLS files the collection does not manage names a file, the file is only checked for being readable
+    by ``owner``. Other files are checked for the owner and mode that the collection sets.
 
     :param on_host: converts a path of the server to a path on this host.
     :param owner: the user that must be able to read the files, or ``None`` if that user does not exist yet.
@@ -179,9 +181,14 @@ def _with_access(certificate: ObservedCertificate, key: str, reader: Reader | No
 
 
 def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, reader: Reader) -> str:
-    """Return how these files or their directory differ from what the collection sets up, or an empty string.
+    """Return the first way in which one of these files differs from what the collection sets up, or an empty string.
 
-    The first difference is returned: a directory that another user can change, a wrong owner, or a wrong mode.
+    Each file is checked in this order:
+
+    1. If this process is root, no other user may be able to change the file's directory.
+    2. The owner must be root if this process is root, and otherwise ``reader``.
+    3. The mode must be 0644. The ``key`` must have 0640 if this process is root and ``reader`` is not, and otherwise
+       0600.
     """
     is_root = os.geteuid() == 0
     key_mode = 0o640 if is_root and reader.uid != 0 else 0o600
@@ -197,11 +204,12 @@ def _find_unsafe_access(statuses: t.Mapping[str, os.stat_result], key: str, read
 
 
 def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> ObservedCertificate:
-    """Read a certificate file, and check its format and that it matches ``key``, unless ``key`` is empty.
+    """Read a certificate file, and return its content, with the first failure in the ``problem`` field.
 
-    ``settings`` are the names of the settings that refer to the file. The content of an overlong file is left out.
+    ``settings`` are the names of the settings that refer to the file. The file must be readable, must be PEM if there
+    are ``settings``, and must match ``key`` unless ``key`` is empty.
 
-    Private keys are removed from the content. A failure is returned in the ``problem`` field.
+    Private keys are removed from the content. The content of an overlong file is left out.
     """
     longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
     try:

@@ -60,9 +60,11 @@ class KeyDirectory:
     def reclaim(self, service_user: str) -> list[str]:
         """Make this directory and its parent, the instance's directory, writable by root only.
 
-        Return the paths that another user was able to change before.
+        Return the paths that another user was able to change before. Check mode returns the same paths, but changes
+        nothing. Afterwards, ``correct_access`` no longer suspects that another user has moved a file here.
 
-        :raises Refused: a user other than ``service_user`` can change the path.
+        :raises Refused: one of the two directories belongs to another user than root or ``service_user``, or another
+            user can change a directory above them.
         """
         directories = [os.path.dirname(os.path.abspath(self._path)), self._path]
         reclaimed = []
@@ -87,7 +89,9 @@ class KeyDirectory:
 
     @contextlib.contextmanager
     def locked(self, *, create: bool) -> t.Iterator[None]:
-        """Lock the directory against other runs, except in check mode.
+        """Lock the directory against other runs during a ``with`` block.
+
+        Nothing is locked in check mode, or if the directory is missing and ``create`` is false.
 
         :param create: whether to create the directory if it is missing.
         :raises Refused: another process did not release the lock in time, or the directory cannot be written.
@@ -104,7 +108,8 @@ class KeyDirectory:
 
         :param authorities: the names of the CA files that existed when the plan was made.
         :param first: whether the instance had no server at that time.
-        :raises Refused: there is now an additional CA file, or a server that did not exist before.
+        :raises Refused: the directory has a CA file that is not in ``authorities``, or ``first`` is true and the
+            instance now has ``etcd.env`` or bootstrap settings.
         """
         present = os.listdir(self._path) if os.path.isdir(self._path) else []
         others = any(is_ca_file(name) and name not in authorities for name in present)
@@ -119,7 +124,8 @@ class KeyDirectory:
     def correct_access(self, names: t.Iterable[str]) -> list[str]:
         """Correct the owner and mode of these files, and return the names of the files that needed it.
 
-        A file is replaced by a copy, because its previous owner may still have it open for writing.
+        Missing files are skipped, and check mode changes nothing. A file is replaced by a copy, because its previous
+        owner may still have it open for writing.
 
         :raises Refused: a file is a link, or another user may have moved it here to gain access to it.
         """
@@ -138,7 +144,10 @@ class KeyDirectory:
         return changed
 
     def create_keys(self, names: t.Iterable[str]) -> list[str]:
-        """Create an ECDSA key ``NAME.key`` for each name whose key is missing or empty, and return these names."""
+        """Create an ECDSA key ``NAME.key`` for each name whose key is missing or empty, and return these names.
+
+        Check mode only returns the names.
+        """
         missing = [name for name in names if not _has_content(self._file(f"{name}.key"))]
         for name in [] if self._dry else missing:
             with self._entry(f"{name}.key", "created", create=True) as path:
@@ -171,7 +180,10 @@ class KeyDirectory:
         return texts_by_name
 
     def write(self, files: t.Mapping[str, str]) -> list[str]:
-        """Write certificates atomically from a mapping of names to contents, and return the names that changed."""
+        """Write certificates atomically from a mapping of names to contents, and return the sorted names that changed.
+
+        A file that already has the content is not written. Check mode only returns the names.
+        """
         present = self.read_certificates(files)
         changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
         for name in [] if self._dry else changed:
@@ -180,7 +192,7 @@ class KeyDirectory:
         return changed
 
     def remove(self, names: t.Iterable[str]) -> list[str]:
-        """Remove files that are no longer used, and return the names of the files that existed."""
+        """Remove these files, except in check mode, and return the names of the files that existed."""
         present = [name for name in names if os.path.lexists(self._file(name))]
         for name in present:
             with self._entry(name, "removed") as path:
@@ -230,7 +242,13 @@ class KeyDirectory:
     def _refuse_disclosure(self, name: str, status: os.stat_result) -> None:
         """Raise ``Refused`` if correcting a file's access could disclose someone else's private file.
 
-        A user who controls the path can move such a file or its directory here without being able to read the file.
+        A user who controls the path can move such a file or its directory here without being able to read the file. The
+        error is raised only if all of these conditions hold:
+
+        * Another user can change the file's directory, ``reclaim`` has not been called, and the desired owner exists.
+        * The file is not readable by all users, and does not already belong to a desired owner other than root.
+        * The correction adds readers: the desired owner is not root, or the desired mode lets all users read, or it
+          lets the desired group read for the first time.
         """
         if self._is_reclaimed or self._owner.missing() or not self._is_exposed(os.path.dirname(self._file(name))):
             return

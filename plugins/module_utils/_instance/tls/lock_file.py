@@ -55,7 +55,11 @@ def locked_directory(path: str, *, shown_as: str = "") -> t.Iterator[None]:
 
 
 def _try_to_lock(lock_path: str) -> int | None:
-    """Create and lock the lock file, and return its descriptor, or ``None`` if another process holds the lock."""
+    """Create and lock the lock file without waiting, and return its descriptor, or ``None`` if it is not available.
+
+    The lock is not available if another process holds it, if the file was removed or replaced in the meantime, or if
+    the directory is writable but this user may not open the existing file. Any other ``PermissionError`` is raised.
+    """
     try:
         descriptor = open_nofollow(lock_path, os.O_RDWR | os.O_CREAT)
     except PermissionError:

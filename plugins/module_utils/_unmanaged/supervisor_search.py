@@ -238,6 +238,7 @@ def _find_client_unit(engine: str, container: t.Mapping[str, t.Any]) -> str:
         words = [*_process.arguments(pid)]
         if words and os.path.basename(words[0]) == engine:
             command = words[words.index(config["Image"]) + 1 :] if config["Image"] in words else None
-            if any(name in (word, word.partition("=")[2]) for word in words) or command in ([], config.get("Cmd")):
+            runs_image = command is not None and command in ([], config.get("Cmd"))
+            if runs_image or any(name in (word, word.partition("=")[2]) for word in words):
                 return _process.systemd_unit(pid)
     return ""

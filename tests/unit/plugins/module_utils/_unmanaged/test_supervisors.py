@@ -371,6 +371,12 @@ def test_the_unit_whose_container_may_have_no_name(
     assert keeper is not None
     assert keeper.unit == ("" if given == ["sh"] else "etcd.service")
 
+    config["Cmd"] = None
+    monkeypatch.setattr(_process, "arguments", lambda _pid: ("/usr/bin/docker", "run", "another-image"))
+    keeper = supervisor_search.find_supervisor(71, "etcd", engines)
+    assert keeper is not None
+    assert keeper.unit == "", "the unit of another application"
+
 
 @pytest.mark.usefixtures("server")
 def test_a_container_that_no_engine_of_root_knows(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -257,7 +257,11 @@ def _diff_side(release: Release | None) -> dict[str, t.Any]:
 
 
 def _build_result(desired: DesiredRelease, outcome: InstallResult) -> dict[str, t.Any]:
-    """Build the module's result, including its ``diff``, from the outcome of the installation."""
+    """Build the module's result from the outcome of the installation.
+
+    The result has the version, destination, architecture, paths of the binaries, source, checksum, the attempt at each
+    source, and a ``diff`` of the version and file names. Both sides of the diff are equal if nothing changed.
+    """
     names, before = binary_names(desired.version), _diff_side(outcome.before)
     after = {"version": str(desired.version), "files": sorted(names)} if outcome.changed else before
     return {

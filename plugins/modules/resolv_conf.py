@@ -133,7 +133,11 @@ from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Set the nameservers in ``/etc/resolv.conf`` or restore the previous file, and return the module's result."""
+    """Set the nameservers in ``/etc/resolv.conf``, or restore the previous file with ``state=absent``.
+
+    In the returned result, ``managed``, ``owner``, ``kind`` and ``target`` describe the file before the change, and
+    ``nameservers`` lists the nameservers after the change. Check mode only reports the change.
+    """
     params, resolv_conf = module.params, host_resolv_conf(module)
     if params["state"] == "present":
         use_dnspython()

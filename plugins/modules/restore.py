@@ -314,8 +314,9 @@ def argument_spec() -> ArgumentSpec:
 def list_backups(module: AnsibleModule) -> Result:
     """Search the restic repository for backups of a lost cluster that the new cluster may be replacing.
 
-    Implements ``state=listed``, which runs before a bootstrap. The result's ``progress`` describes the backups, or the
-    error if the repository could not be read.
+    Implements ``state=listed``, which runs before a bootstrap and changes nothing. The result's ``progress`` describes
+    the backups. It is empty if there are no such backups, or if the repository does not exist. An unreadable repository
+    does not fail the module: ``progress`` describes the error.
     """
     params = module.params
     problem, found = "", []
@@ -333,8 +334,9 @@ def list_backups(module: AnsibleModule) -> Result:
 def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = "") -> str:
     """Return the notice that a new, empty cluster is starting although the repository has the backups in ``found``.
 
-    The notice includes the command that restores the first entry of ``found``. If ``problem`` is set, the notice says
-    that the repository could not be checked. Returns an empty string if there is neither a backup nor a problem.
+    If ``problem`` is set, the notice only says that the repository could not be checked, and ``found`` is ignored.
+    Otherwise, it lists the backups and the command that restores the first entry. Returns an empty string if there is
+    neither a problem nor a backup.
     """
     if problem:
         return f"cluster {cluster}: could not check the repository for backups of a previous cluster. {problem}"
@@ -356,12 +358,15 @@ def first_start_text(cluster: str, found: t.Sequence[Candidate], problem: str = 
 def provide_snapshot(module: AnsibleModule) -> Result:
     """Obtain the snapshot to restore from the option ``source``, and return the module's result.
 
-    Implements ``state=provided``. The source is an existing file, the member's data, the WAL archive or the restic
-    repository. The snapshot is copied to ``copy_to`` if that is set. With ``keep``, a snapshot that was built here
-    stays next to the data directory.
+    Implements ``state=provided``. With ``source=file``, the existing file is only copied to ``copy_to`` for the
+    controller to fetch. For the other sources (the member's data, the WAL archive, the restic repository):
 
-    If the source is the staged data of an interrupted restore, that data is first moved into place. In that case, or if
-    binaries are missing, check mode only warns and builds no snapshot.
+    1. A snapshot that an earlier run kept is removed.
+    2. If the source is the staged data of an interrupted restore, that data is moved into place.
+    3. The snapshot is built in a temporary directory, and copied to ``copy_to`` if that is set.
+    4. With ``keep``, the snapshot and its cluster IDs are moved next to the data directory.
+
+    Check mode builds the snapshot too, but returns early with a warning if step 2 applies or binaries are missing.
     """
     params = module.params
     if params["source"] == "file":
@@ -393,11 +398,14 @@ def provide_snapshot(module: AnsibleModule) -> Result:
 
 
 def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Result:
-    """Build the snapshot in ``file`` from the member's data, the restic repository or the local WAL archive.
+    """Build the snapshot in ``file`` from the option ``source``, and return fields for the module's result.
 
-    For the repository, the snapshot's cluster IDs are written next to ``file``. For the local archive, the archiver is
-    first restarted to archive the latest entries, if they are needed. Returns the fields ``snapshot`` and ``progress``
-    of the module's result, as far as they apply to the source.
+    * ``data``: use the data directory in ``backups``, or else ``data_dir``. Returns no fields.
+    * ``restic``: use the repository, as of ``moment`` if that is set. The snapshot's cluster IDs are written next to
+      ``file``, or an empty list if the snapshot belongs to another cluster. Returns ``snapshot``, and a ``progress``
+      message that names the snapshot's cluster and other backups that the user may have meant.
+    * Otherwise, use the local WAL archive. If ``moment`` is unset or after the end of the archive, the archiver is
+      first restarted to archive the latest entries. Returns ``snapshot``.
 
     :raises InvalidInput: the source is restic, but no repository is configured.
     :raises Refused: with ``complete``, the local archive is outdated, or an ended timeline goes further.
@@ -443,7 +451,7 @@ def _build_snapshot(module: AnsibleModule, programs: Binaries, file: str) -> Res
 
 
 def _archived_until(params: t.Mapping[str, t.Any]) -> float:
-    """Return the time up to which the WAL is archived on this host, or 0 if there is no archive.
+    """Return the latest end time of the cluster's WAL archives on this host, or 0 if there is no archive.
 
     Archives that end in the future are ignored.
     """
@@ -455,8 +463,9 @@ def _archived_until(params: t.Mapping[str, t.Any]) -> float:
 def later_backup_text(restored: Snapshot, compared: t.Iterable[Compared]) -> str:
     """Return a note about a backup that has a later timestamp than the restored snapshot, but a lower revision.
 
-    The note says how to restore that backup instead, and is meant to be appended to a sentence. Returns an empty string
-    if there is no such backup.
+    Backups with an unknown revision, or that are later only within the allowed clock skew, do not count. Among several
+    backups, a WAL archive is preferred to a snapshot, and then the latest timestamp. The note says how to restore that
+    backup instead, and is meant to be appended to a sentence. Returns an empty string if there is no such backup.
     """
     behind = (each for each in compared if 0 < each.revision < restored.revision)
     later = [each for each in behind if each.time > restored.time + CLOCK_SKEW_SECONDS]
@@ -486,9 +495,11 @@ def _repository(params: t.Mapping[str, t.Any], **limits: t.Any) -> OwnBackups:
 
 
 def _release_binaries(module: AnsibleModule) -> Binaries | None:
-    """Return the binaries of the release to restore with.
+    """Return the binaries of the release to restore with, set up to run as the service user.
 
-    Returns ``None`` in check mode if etcd, or restic when it is needed, is not installed yet.
+    Returns ``None`` in check mode if etcd, or restic with ``source=restic``, is not installed yet.
+
+    :raises SnapshotError: outside check mode, the release is not found.
     """
     params = module.params
     try:
@@ -506,8 +517,8 @@ def _release_binaries(module: AnsibleModule) -> Binaries | None:
 def _service_ids(params: t.Mapping[str, t.Any]) -> Ids | None:
     """Return the UID and GID with which etcd and etcdutl run, or ``None`` if the module is not root.
 
-    The service user is preferred, then the owner of the data directory. A new host may have neither, so the last resort
-    is an unassigned ID.
+    The service user is used if it exists and is not root. The fallback is the owner of the data directory. A new host
+    may have neither, so the last resort is an unassigned ID.
     """
     with contextlib.suppress(KeyError):
         ids = owner_from_params(params).ids()
@@ -581,10 +592,14 @@ def _remove_kept_snapshot(kept: str) -> None:
 def prepare_data(module: AnsibleModule) -> Result:
     """Restore the snapshot into a staging directory next to the data directory, and return the module's result.
 
-    Implements ``state=prepared``. A missing service user is created, and a base snapshot for point-in-time recovery is
-    staged too. With ``rehearse``, etcd is first started with the snapshot as a test. With ``keep``, the snapshot is the
-    file that ``state=provided`` has kept, which is removed afterwards. With ``size``, only the free space is checked,
-    and nothing is restored.
+    Implements ``state=prepared``. A missing service user is created first, except in check mode. With ``size``, only
+    the free space is then checked, and nothing is restored. Check mode also restores nothing if the binaries or the
+    kept snapshot are missing.
+
+    With ``keep``, the snapshot is the file that ``state=provided`` has kept, and otherwise the option ``snapshot``. A
+    kept file is removed in both cases. The previous cluster IDs are ``former_ids`` plus the IDs in the file that
+    accompanies the snapshot. With ``rehearse``, etcd is first started with the snapshot as a test. Outside check mode,
+    a base snapshot for point-in-time recovery is staged too.
 
     In check mode or after a failure, the staging directory is removed again.
 
@@ -632,9 +647,9 @@ def prepare_data(module: AnsibleModule) -> Result:
 def place_data(module: AnsibleModule) -> Result:
     """Stop the server, move its data aside, move the staged data into place, and return the module's result.
 
-    Implements ``state=placed``. First waits up to 10 seconds until the URLs in ``stop_after`` accept no connections.
-    The staged base snapshot is moved into the backup directory. The server is not started, and check mode changes
-    nothing.
+    Implements ``state=placed``. First waits until the URLs in ``stop_after`` accept no connections, but continues
+    anyway after 10 seconds. The staged base snapshot is moved into the backup directory. The server is not started.
+    Check mode only reports a change.
     """
     params = module.params
     if module.check_mode:

@@ -222,9 +222,11 @@ def argument_spec() -> ArgumentSpec:
 def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand) -> t.Iterator[str]:
     """Yield the path of the snapshot from which the keys are read.
 
-    With the option ``moment``, the snapshot is a temporary file that is built from the WAL archive, and the backup
+    If the option ``snapshot`` is set, that file is yielded, and with ``discard`` it is removed on exit.
+
+    Otherwise, a temporary snapshot of the point in time ``moment`` is built from the WAL archive in ``path``, and that
     directory stays locked until exit. If ``service`` is set, its archiver is first restarted to archive the latest
-    entries. With ``discard``, the file in the option ``snapshot`` is removed on exit.
+    entries.
 
     :raises SnapshotError: the point in time cannot be restored.
     """
@@ -261,7 +263,11 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
 
 
 def build_diff(restored: Restored) -> dict[str, str]:
-    """Build a diff of the first changed key names. The diff contains no values, because values may be secrets."""
+    """Build the ``before`` and ``after`` text of a diff for the first ``MAX_NAMED_KEYS`` changed keys, sorted by name.
+
+    A deleted key appears only before, a created key only after, and an updated key on both sides with a placeholder.
+    The diff contains no values, because values may be secrets.
+    """
     before = {
         **dict.fromkeys(restored.deleted.names, ""),
         **dict.fromkeys(restored.updated.names, ": the current value"),

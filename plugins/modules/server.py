@@ -513,10 +513,11 @@ def server_spec() -> ArgumentSpec:
 def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     """Build the update request from the module's options.
 
-    Settings are converted to strings, and ``bootstrap_secrets`` are merged into the bootstrap settings. The action
+    Settings are converted to strings. ``bootstrap_secrets`` are merged into ``bootstrap_environment``, unless that
+    option is unset. ``ETCD_DATA_DIR`` in the environment takes precedence over the option ``data_dir``. The action
     ``settle`` is an alias of ``sync_files``, and the phase ``start`` implies ``simultaneous``.
 
-    :raises InvalidInput: ``bootstrap_environment`` was derived from a result in which Ansible has masked a password.
+    :raises InvalidInput: a value in ``bootstrap_environment`` contains Ansible's placeholder for a masked password.
     """
     bootstrap = params["bootstrap_environment"]
     hidden = sorted(key for key, value in (bootstrap or {}).items() if is_masked(str(value)))
@@ -559,7 +560,11 @@ def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
 
 
 def _diff_text(value: t.Any) -> str:
-    """Format a value as lines for the diff. A dict becomes sorted ``KEY=VALUE`` lines, and ``None`` an empty string."""
+    """Format a value as lines for the diff.
+
+    A dict becomes sorted ``KEY=VALUE`` lines, and a false value such as ``None`` becomes an empty string. Any other
+    value becomes its string, ending in exactly one newline.
+    """
     if isinstance(value, dict):
         return "".join(f"{key}={value[key]}\n" for key in sorted(value))
     return f"{value}".rstrip("\n") + "\n" if value else ""
@@ -630,14 +635,19 @@ def _check_directory_owners(directories: t.Iterable[str], data_dir: str, owner: 
 def _update(module: AnsibleModule, context: Context) -> UpdateResult:
     """Carry out the operation that ``state`` selects, and return its result.
 
-    * ``started``: update the server, with the digests of its startup files in its environment, and then its fencing.
+    * ``started``: update the server, with the digests of its startup files in its environment. Then update its fencing,
+      if ``fence_record`` is set and the update is not still waiting.
     * ``stopped``: stop the server.
-    * ``unadopted``: return the server to its previous unit, and remove the backup schedule.
+    * ``unadopted``: return the server to its previous unit. Remove the backup schedule if that changed anything, or if
+      the instance is already unmanaged.
     * ``away`` and ``back``: drain the server, or return it to service.
-    * ``absent``: remove the backup schedule, and decommission the server. Its data is moved aside, or deleted with
-      ``delete_data``.
+    * ``absent``: remove the backup schedule, and decommission the server. Its data and WAL directories are moved aside,
+      or deleted with ``delete_data``. Without ``keep_certificates``, the certificates and the record of dependent
+      services are removed too.
 
-    :raises Refused: with ``state=absent``, the data has changed since the plan was made, or belongs to another user.
+    :raises Refused: with ``state=absent``, before any change: the WAL has grown beyond ``last_index``, the data has
+        another ID than ``member_id``, the data has been used although ``unused`` is set, or a managed server's
+        directory outside ``data_dir`` belongs to another user.
     """
     params = module.params
     if params["state"] == "started":
@@ -699,7 +709,10 @@ def _update(module: AnsibleModule, context: Context) -> UpdateResult:
 
 
 def _copies_data(module: AnsibleModule) -> bool:
-    """Return whether the server's data has to be copied to another file system."""
+    """Return whether moving the current data and WAL directories to the requested paths has to copy any data.
+
+    Only a move to another file system copies data.
+    """
     context, request = _module_context(module), build_request(module.params)
     written = context.files.parse(context.files.environment() or "") or None
     process = None if written else context.observe(context.service.observed().main_pid)
@@ -713,7 +726,13 @@ def _copies_data(module: AnsibleModule) -> bool:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Update the server, and return the module's result. A long copy of its data continues in the background."""
+    """Bring the server to the requested state, and return the module's result or the progress of a background job.
+
+    The work runs as a background job if ``job`` names an existing job, or if ``state=started`` with ``return_after``
+    has to copy data to another file system, outside check mode. Otherwise, it runs in the foreground.
+
+    :raises InvalidInput: ``gate_timeout`` or ``start_timeout`` is invalid.
+    """
     params = module.params
     check_waits(params, "gate_timeout", "start_timeout")
 

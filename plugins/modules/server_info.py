@@ -1410,9 +1410,11 @@ from ..module_utils._module_support.argspec import (
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Observe the etcd instance on this host, and return the observed state as the module's result.
 
-    With ``any_service``, the host's only running server is observed, whatever its service name. Options add the state
-    of backups and the firewall, a performance measurement, and whether the gRPC client is missing. An unreadable
-    process or unreadable backups cause a warning.
+    With ``any_service``, the result also lists the units of all running servers. If only one server runs, that server
+    is observed, whatever its service name. Options add the state of backups and the firewall, a performance
+    measurement, and whether the gRPC client is missing. An unreadable process or unreadable backups cause a warning.
+
+    :raises QuorumError: the file system of one of the instance's directories does not respond.
     """
     params, run = module.params, module.run_command
     instance = instance_from_params(params)

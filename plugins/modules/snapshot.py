@@ -246,12 +246,19 @@ def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: st
 
 
 def run(module: AnsibleModule) -> dict[str, t.Any]:
-    """Take a snapshot, or build it from the WAL archive, and return the module's result.
+    """Take a snapshot, or build it from the WAL archive if ``moment`` is set, and return the module's result.
 
-    Depending on the options, also remove old snapshots, store the snapshot in a restic repository, write its metrics,
-    and copy it for the controller to fetch. If restic fails, the result is marked as failed.
+    Afterwards, in this order:
 
-    Check mode only verifies the directory, and that the point in time can be restored.
+    1. With ``keep``, remove the snapshots that are older than this duration.
+    2. With ``restic``, store the snapshot in the repository. A failure marks the result as failed.
+    3. With ``config_dir``, write the snapshot's metrics, unless ``moment`` is set or restic failed. A failure only
+       causes a warning.
+    4. With ``fetch``, copy the snapshot and its metadata for the controller to fetch, even if restic failed.
+
+    Check mode only verifies the directory and that ``moment`` can be restored, and reports a change.
+
+    :raises InvalidInput: ``keep`` is not a valid duration.
     """
     params = module.params
     try:

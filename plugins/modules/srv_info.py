@@ -341,8 +341,8 @@ def expected_members(params: t.Mapping[str, t.Any]) -> list[Expected]:
 def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> AdvertisedHost | None:
     """Return the peer URL of this host's member with its addresses, or ``None`` if ``own_url`` is not set.
 
-    If the URL's host is the target of a record, that target's addresses are used, because a container may resolve the
-    name differently. Otherwise, the system resolver is asked.
+    An IP address in the URL is used as it is. If the URL's host is an SRV target that was resolved to addresses, these
+    addresses are used, because a container may resolve the name differently. Otherwise, the system resolver is asked.
 
     :raises InvalidInput: ``own_url`` is not a valid peer URL.
     """
@@ -358,7 +358,7 @@ def resolve_own_url(params: t.Mapping[str, t.Any], observed: ObservedDomain) -> 
 
 
 def build_result(observed: ObservedDomain, verdict: Verdict) -> dict[str, t.Any]:
-    """Build the module's result from the observed records and the verdict on them."""
+    """Return the verdict's public attributes, the domain, the server and client SRV records, and the resolvers."""
 
     def row(resolved: ResolvedRecord) -> dict[str, t.Any]:
         """Return one SRV record for the result, with its URL and the addresses and aliases of its target."""
@@ -399,9 +399,11 @@ def gather(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) 
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Query and verify the SRV records, wait for correct records if requested, and return the module's result.
+    """Query the SRV records, compare them with the ``expected`` members, and return the module's result.
 
-    Incorrect records are only reported, unless ``wait`` is set.
+    The ``resolvers`` are queried, or else the host's nameservers. The targets are also looked up with the system
+    resolver if ``system`` is set, which is the default without ``resolvers``. Incorrect records are only reported,
+    unless ``wait`` is set: then the queries are repeated until the records are correct.
 
     :raises InvalidInput: a timeout is invalid, or a resolver is not an IP address.
     :raises QuorumError: with ``wait``, the records are still incorrect after ``wait_timeout`` seconds.

@@ -218,7 +218,11 @@ def _choose_client(clients: t.Sequence[Client]) -> Client:
 
 
 def _build_result(summary: Summary, leases: int, size: int, free: int, *, without: t.Collection[str]) -> Result:
-    """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``."""
+    """Build the module's result from a summary of the keys, omitting the usage fields named in ``without``.
+
+    The result has the usage in total and by prefix, the largest and the most written keys, the number of leases, the
+    size and free space of the database, and a readable report of all this in ``msg``.
+    """
 
     def shown(usage: Usage) -> Result:
         """Return the usage as a dict, without the fields named in ``without``."""

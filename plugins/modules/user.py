@@ -146,9 +146,11 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     """Create, update or remove the etcd user, and return the module's result with its ``diff``.
 
     The user keeps its existing roles if ``append`` is set or ``roles`` is omitted. With ``update_password=on_create``,
-    an existing user keeps its password.
+    an existing user keeps its password. The diff shows the roles and whether the password changed, but never the
+    password.
 
-    :raises QuorumError: the options contradict each other, or a request to etcd failed.
+    :raises InvalidInput: ``password`` is empty, or is set together with ``no_password``, even with ``state=absent``.
+    :raises QuorumError: a request to etcd failed.
     """
     name, password = params["name"], params["password"]
     if password == "":

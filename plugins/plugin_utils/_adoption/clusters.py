@@ -60,9 +60,11 @@ def find_clusters(
 def _with_standby_members(
     voters: t.Sequence[ObservedServer], servers: t.Sequence[ObservedServer]
 ) -> list[ObservedServer]:
-    """Return the voters, followed by the standby members that are in their member list.
+    """Return the voters, followed by the standby members among ``servers`` that are in the first voter's member list.
 
-    A standby member is identified by the IDs in its data, because learners accept no login.
+    A standby member is identified by the cluster and member IDs in its data, because learners accept no login. It is
+    returned as a copy with its entry of the member list in ``listed``. If the first voter reported no status, only the
+    voters are returned.
     """
     local = voters[0].observed.local
     if local is None or local.status is None:
@@ -82,7 +84,9 @@ def _refuse_standby_without_voters(
 ) -> None:
     """Add a refusal for each standby member whose host is not in ``placed``, so that its voters are unknown.
 
-    Add nothing if another host is already refused, because that host may run one of the voters.
+    Add nothing if a host that is not a standby member is already refused, because that host may run one of the voters.
+
+    :param placed: the hosts that were assigned to a cluster.
     """
     if any(server.host in refusals for server in servers if not standby_datacenter(server.observed)):
         return
@@ -93,10 +97,10 @@ def _refuse_standby_without_voters(
 
 
 def why_left_out(server: ObservedServer) -> str:
-    """Return why a host's etcd is not a member to adopt, or an empty string if it may be such a member.
+    """Return why a host's etcd is not a member to adopt, or an empty string if neither of two reasons applies.
 
-    The host may run a proxy, which relays the responses of members elsewhere, or an etcd that is part of other
-    software.
+    The first reason is that the process is an etcd proxy, which relays the responses of members elsewhere. The second
+    is that the etcd, running or not, is part of other software (a supervisor of the kind ``owner``).
     """
     process, service = server.observed.process, server.observed.service
     if process is not None and is_proxy(process.environment):
@@ -106,11 +110,15 @@ def why_left_out(server: ObservedServer) -> str:
 
 
 def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None:
-    """Add a refusal if the host's server cannot be adopted in its current state. A host without etcd passes.
+    """Add a refusal for the first of these cases that applies to the host. A host without etcd passes.
 
-    A refusal is added if the host was not observed as root, the supervisor has a problem, several servers run and none
-    was selected, the server has no unit, the service fails to start, or there is data but no running server.
-    ``_refuse_unadoptable_server`` checks a running server.
+    1. The host was not observed as root.
+    2. A server runs and its supervisor has a problem. This is ignored for a healthy server, unless it is rootless.
+    3. The instance has a process: only ``_refuse_unadoptable_server`` decides, and the server may pass.
+    4. Several servers run, and none of them is the selected instance.
+    5. A single server runs without a unit.
+    6. The service is activating or has failed, and there is no data.
+    7. There is data, but no running server.
     """
     host, observed = server.host, server.observed
     service, local = observed.service, observed.local
@@ -208,7 +216,11 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
 
 
 def _is_learner(local: ObservedEndpoint | None) -> bool:
-    """Return whether a server is a learner. With authentication, a learner returns neither a status nor an error."""
+    """Return whether a server is a learner according to its status, or false if it was not observed.
+
+    Without a status, a server that is healthy and reported no problem counts as a learner, because with authentication
+    a learner returns neither a status nor an error.
+    """
     if local is None:
         return False
     return local.status.is_learner if local.status is not None else local.healthy and not local.problem
@@ -221,9 +233,10 @@ def _refuse_learner(subject: str, member_id: str, observed: ObservedHost, refusa
 
 
 def _refuse_without_answer(host: str, local: ObservedEndpoint | None, refusals: Refusals) -> None:
-    """Add a refusal that explains why a running server returns no member list.
+    """Add one refusal that explains why a running server is unhealthy or returns no member list.
 
-    The host lacks the gRPC library, the server rejects this client's certificate or login, or the server is unhealthy.
+    The first matching reason is used: the host lacks the gRPC library that the server requires, the server rejects this
+    client's certificate or login, or else the server is unhealthy.
     """
     problem = (local.problem if local is not None else "").rstrip(".") or "it is not healthy"
     if needs_grpc(problem):
@@ -280,14 +293,20 @@ def _refuse_members_without_host(
     absent: t.Mapping[str, str],
     refusals: Refusals,
 ) -> None:
-    """Add a refusal for each listed member of a cluster that none of its hosts runs.
+    """Add a refusal for each member in the first host's member list that none of the cluster's hosts runs.
 
-    The refusal says that the member may be another server on one of the hosts, is down on its host, or has no host in
-    the inventory. Members whose host is already refused are skipped, and so are learners that run on an observed host.
-    In a single data center, any other learner is also refused for being a learner.
+    Learners that run on an observed host are skipped. Unless the cluster allows standby members, any other such learner
+    is first refused for being a learner. The member's host is the host that has the address of its first peer URL. The
+    refusal gives the first explanation that fits, and is omitted if the host that it blames is already refused:
+
+    1. The member may be a further server on a cluster host that runs several servers. Only the member's host is
+       considered, if that is known.
+    2. The member is down on its host.
+    3. The member has no host in the inventory.
 
     :param hosts: the servers of the cluster.
-    :param servers: the servers of all hosts, which help to explain where the member is.
+    :param servers: the servers of all hosts, among which the member's host is searched.
+    :param absent: the reason for each host that was not observed, which the last explanation lists.
     """
     present = {server.member.id for server in hosts}
     running = {server.observed.data.member_id for server in servers if server.observed.process is not None}

@@ -46,8 +46,10 @@ def split_shared_variables(
 ) -> tuple[Variables, dict[str, Variables]]:
     """Split the hosts' variables, and return the group variables and the remaining variables of each host.
 
-    A variable becomes a group variable if all hosts have the same value, or if the values only differ by
-    ``expressions``.
+    A variable becomes a group variable if all hosts have it, and either have the same value or values that a single
+    Jinja template produces. With a single host, the variables that identify the host stay host variables.
+
+    :param expressions: the variables that a template may use, each with its value on every host.
     """
     shared: Variables = {}
     rest: dict[str, Variables] = {host: {} for host in by_host}
@@ -65,8 +67,14 @@ def split_shared_variables(
 def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expressions) -> object:
     """Return a single value or Jinja template that gives every host its value, or ``None`` if there is none.
 
-    Dictionaries are compared key by key. With a single host, ``ansible_host``, ``etcd_name`` and ``etcd_address`` are
-    never shared, and URL settings still become templates. Differing values that contain braces are never shared.
+    The first matching rule applies:
+
+    1. Dictionaries are shared only if every key can be shared by these rules.
+    2. With a single host, ``ansible_host``, ``etcd_name`` and ``etcd_address`` are not shared.
+    3. Equal values are returned as they are, except for a single host's setting whose name ends in ``-urls``.
+    4. Values that are not strings, or that contain braces, are not shared.
+    5. In each host's value, the values of ``expressions`` on that host are replaced with ``{{ variable }}``. If that
+       gives all hosts the same string, it is returned, as a ``Template`` if anything was replaced.
     """
     first = next(iter(values.values()))
     if all(isinstance(value, dict) for value in values.values()):
@@ -93,7 +101,9 @@ def _shared_value(name: str, values: t.Mapping[str, object], expressions: Expres
 def _with_expressions(text: str, host: str, order: t.Sequence[tuple[str, t.Mapping[str, str]]]) -> str:
     """Replace each whole word that equals a variable's value on this host with ``{{ variable }}``.
 
-    If several variables have the same value, the first in ``order`` is used.
+    Longer values are matched first. If several variables have the same value, the first in ``order`` is used.
+
+    :param order: pairs of a variable's name and its value on each host.
     """
     words: dict[str, str] = {}
     for name, values in order:
@@ -165,10 +175,12 @@ def describe(
 ) -> tuple[ClusterGroup, ...]:
     """Return an inventory group for each cluster, with the variables that describe its servers.
 
-    A single cluster gets the group ``etcd``. If its service is a further instance on its hosts, the cluster is named
-    after the service. Several clusters each get a group and an ``etcd_cluster_name`` of the same name.
+    A single cluster gets the group ``etcd``. Its ``etcd_cluster_name`` is set to the service name only if all its
+    servers share a service name other than ``etcd``, and its first host also runs another etcd server. Several clusters
+    each get a group and an ``etcd_cluster_name`` of the same name: an existing group with their hosts, or
+    ``etcd_NUMBER``.
 
-    :param groups: the hosts of each group in the current inventory, whose names are reused if possible.
+    :param groups: the hosts of each group in the current inventory.
     :param user: the etcd user with which the servers were observed, if they require a login.
     """
     if len(clusters) == 1:
@@ -185,7 +197,8 @@ def describe(
 def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.Sequence[t.Sequence[ObservedServer]]:
     """Return the clusters with each host renamed after its member, if all hosts are currently named by IP address.
 
-    The address becomes ``ansible_host``. Nothing is renamed unless all member names are unique and valid as host names.
+    The address becomes ``ansible_host``, unless that is already set. Nothing is renamed if any member name is
+    duplicated, is invalid as a host name, is a reserved group name, or is etcd's default name ``default``.
     """
     member_names = [server.member.name for hosts in clusters for server in hosts]
     usable = len({*member_names}) == len(member_names) and all(
@@ -207,7 +220,11 @@ def named_after_members(clusters: t.Sequence[t.Sequence[ObservedServer]]) -> t.S
 def _names_of_clusters(
     clusters: t.Sequence[t.Sequence[ObservedServer]], groups: t.Mapping[str, t.Sequence[str]]
 ) -> t.Iterator[str]:
-    """Yield a group name for each cluster: an existing group with exactly its hosts, or else ``etcd_NUMBER``."""
+    """Yield a group name for each cluster: the first existing group that matches the cluster, or else ``etcd_NUMBER``.
+
+    A group matches if it has all hosts of this cluster and no host of another cluster. Hosts outside the clusters do
+    not matter. Reserved group names and groups that are named like a member's host are not used. Numbers start at 1.
+    """
     hosts = {server.host for cluster in clusters for server in cluster}
     unusable = {*_OTHER_GROUPS, *hosts}
     for number, cluster in enumerate(clusters, start=1):
@@ -219,8 +236,9 @@ def _names_of_clusters(
 def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]) -> Variables:
     """Return all role variables of one host of a cluster.
 
-    The result includes the host's data center and ``etcd_connect_*`` variables. A standby member is described with the
-    settings that it needs after a switchover.
+    The result includes the host's ``etcd_connect_*`` variables, and its data center if the cluster has standby members.
+    A standby member is described with the settings that it needs after a switchover, which are derived from the first
+    voter.
     """
     observed, member = server.observed, server.member
     datacenter = standby_datacenter(observed) or name_primary_datacenter(other.observed for other in cluster)
@@ -235,9 +253,10 @@ def _describe_server(server: ObservedServer, cluster: t.Sequence[ObservedServer]
 def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables, user: str) -> ClusterGroup:
     """Build the inventory group for one cluster, omitting defaults and moving shared values into group variables.
 
-    The group also gets the connection variables and remarks, ``etcd_auth_user`` for a user other than root, and
-    ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts would override is set on
-    each host.
+    Values that differ only by a host's name or address are shared as Jinja templates. The group also gets the
+    connection variables, comments on what the inventory cannot express, ``etcd_auth_user`` for a user other than root,
+    and ``etcd_allow_downtime`` with fewer than three voters. A variable that a file for all hosts would override with
+    another value is set on each host, even if it has the default value.
 
     :param first: group variables that are written first and take precedence, such as the cluster's name.
     :param user: the etcd user with which the servers were observed.
@@ -308,10 +327,12 @@ def _address_variable(hosts: t.Sequence[ObservedServer], described: t.Mapping[st
 
 
 def _remarks(hosts: t.Sequence[ObservedServer], user: str) -> t.Iterator[str]:
-    """Yield comments for the inventory about what it cannot express.
+    """Yield comments for the inventory about what it cannot express, each only if it applies.
 
-    They cover secrets that were not copied, the name chosen for the primary data center, and unit directives that have
-    no variable.
+    * The secrets that were not copied. These include ``etcd_auth_password`` if ``user``, the etcd login, is set.
+    * The name that was invented for the primary data center, if there are standby members.
+    * The other commands that a running server's unit runs with etcd (``ExecStart``).
+    * The other unit directives, apart from the network, that the collection's unit lacks, with advice to use a drop-in.
     """
     secrets = sorted({name for server in hosts for name in server.secrets})
     if user:
@@ -401,9 +422,10 @@ def _group_lines(group: ClusterGroup, indent: str) -> list[str]:
 
 
 def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = False) -> list[str]:
-    """Render a key and its value as YAML lines.
+    """Render a key and its value as YAML lines. A dictionary is written in block style, recursively.
 
-    :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line.
+    :param in_one_line: whether to write a flat dictionary in flow style if it fits on the line, and an empty dictionary
+        as a bare key instead of ``{}``.
     """
     if not isinstance(value, dict):
         return [f"{indent}{key}: {_render_scalar(value)}"]
@@ -423,7 +445,8 @@ def _render_entry(key: str, value: object, indent: str, *, in_one_line: bool = F
 def _render_scalar(value: object, *, flow: bool = False) -> str:
     """Render a scalar or a list as YAML on one line.
 
-    A ``Template`` is quoted. Any other string with braces is written so that Ansible does not evaluate it.
+    A ``Template`` is quoted. Any other string with an opening brace or unprintable characters is written as an escaped
+    literal that Ansible does not evaluate.
 
     :param flow: whether the value is inside a flow-style list or mapping, where more characters need quoting.
     """

@@ -29,9 +29,10 @@ def allows_standby_members(observed: ObservedHost) -> bool:
 
 
 def name_primary_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
-    """Choose a name for the primary data center, ``main`` or ``other``, or return an empty string without standbys.
+    """Return a name for the primary data center, or an empty string if the cluster has no standby members.
 
-    A name must be invented because only standby members record the name of their data center.
+    The name is ``main``, or ``other`` if standby members use ``main`` but not ``other``. A name must be invented
+    because only standby members record the name of their data center.
     """
     taken = set(filter(None, map(standby_datacenter, cluster)))
     return next((name for name in _PRIMARY_NAMES if name not in taken), _PRIMARY_NAMES[0]) if taken else ""
@@ -66,7 +67,10 @@ def _client_port(observed: ObservedHost) -> int | None:
 
 
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:
-    """Replace the host and the port of an http or https URL according to these mappings, if they are listed there."""
+    """Replace the host and the port of an http or https URL according to these mappings, if they are listed there.
+
+    The result has only the scheme, host and port. A URL with another scheme or without a host is returned unchanged.
+    """
     parts = urllib.parse.urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
         return url

@@ -53,8 +53,12 @@ def server_variables(
 ) -> Variables:
     """Return all role variables that describe a healthy server, in the order in which they go into the inventory.
 
-    ``etcd_settings`` has the settings that differ from what the role derives. Values that cannot be kept are corrected:
-    unreachable advertised addresses are replaced, and data, WAL and log files that must move get new paths.
+    The variables cover the member's name, addresses, ports, service, directories, installation method, and the owner of
+    its data as the service user. ``etcd_settings`` has the settings that differ from what the role derives.
+
+    Values that cannot be kept are corrected. Advertised addresses that nobody can reach, such as ``0.0.0.0``, are
+    replaced. Data and WAL directories in a container volume, or that the unit's sandbox would hide, get new paths, and
+    so do log files in a container volume.
 
     :param datacenter: the value for ``etcd_datacenter``.
     :param settings_from: the environment to describe instead of the server's current environment.
@@ -134,8 +138,10 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
 def _data_dir_variables(observed: ObservedHost) -> Variables:
     """Return the variables ``etcd_data_dir`` and ``etcd_former_data_dir`` for a server.
 
-    Data that cannot stay in its directory moves to ``/var/lib/SERVICE``. For a container, the current directory is then
-    named in ``etcd_former_data_dir``, because nothing else shows which member the data belongs to.
+    ``etcd_data_dir`` is the current directory, unless that is in a container volume or the unit's sandbox would hide
+    it. In these cases, the data moves to ``/var/lib/SERVICE``. ``etcd_former_data_dir`` is empty, unless the data moves
+    and the server runs in a container. It then names the current directory, because nothing else shows which member the
+    data belongs to.
     """
     if not must_move_data(observed.data.path):
         return {"etcd_data_dir": observed.data.path, "etcd_former_data_dir": ""}
@@ -150,7 +156,11 @@ def _is_alone(observed: ObservedHost) -> bool:
 
 
 def _with_published_ports(urls: str, observed: ObservedHost) -> str:
-    """Replace a container's own port by the host's port, in the URLs that were only valid inside the container."""
+    """Replace a container's port by its first published port on the host, in some of these comma-separated URLs.
+
+    A URL is changed only if other machines cannot reach its host, such as ``0.0.0.0`` or loopback, and the container
+    publishes its port. The URL's host is kept.
+    """
     supervisor = observed.process.keeper if observed.process is not None else None
     published = (supervisor.ports if supervisor is not None else None) or {}
     translated = []
@@ -171,6 +181,9 @@ def _find_client_address(environment: t.Mapping[str, str], member_address: str) 
 
 def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
     """Return comma-separated client URLs, without duplicates, with each unreachable host replaced by ``address``.
+
+    Only http and https URLs are changed. A host is unreachable if it is an invalid name, or a wildcard, multicast,
+    link-local IPv6 or loopback address.
 
     :param alone: whether the cluster has a single member, which allows loopback addresses.
     """
@@ -246,8 +259,8 @@ def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
 def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[MemberSpec, Variables]:
     """Return the spec and the ``etcd_settings`` that together reproduce a server's environment.
 
-    The spec gets an explicit listen address only if that leaves fewer settings. If the server has the collection's
-    certificates, the spec's ``connections`` are set too.
+    The spec's ``listen_address`` becomes the IP address of the first peer listen URL if that leaves fewer settings, and
+    is otherwise empty. If the server has the collection's certificates, the spec's ``connections`` are set too.
     """
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
@@ -262,7 +275,11 @@ def _with_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> tuple[
 
 
 def _connections(environment: t.Mapping[str, str]) -> Connections:
-    """Derive the ``Connections`` of a server that uses the collection's certificates from its environment."""
+    """Derive the ``Connections`` of a server that uses the collection's certificates from its environment.
+
+    The client schemes are the schemes of the advertised client URLs. The peer scheme is https if any peer listen URL
+    has that scheme, and otherwise http.
+    """
     clients = environment.get("ETCD_ADVERTISE_CLIENT_URLS", "")
     peers = "https" if "https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") else "http"
     return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
@@ -292,11 +309,12 @@ def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> V
 
 
 def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
-    """Convert a setting's string value to what belongs in YAML: a boolean, an integer, or a duration with a unit.
+    """Convert the string value ``text`` of the etcd setting ``name`` to what belongs in YAML, by the setting's type.
 
-    Other values stay strings.
+    A boolean setting becomes a boolean. A duration in plain nanoseconds becomes a string with a unit. An integer in a
+    setting of an integer or string type becomes an integer. Other values stay strings.
 
-    :param in_one_spelling: the value as normalized by ``effective_value``.
+    :param in_one_spelling: the value as normalized by ``effective_value``, which is only used for booleans.
     """
     described = setting(name)
     kind = described.kind if described is not None else ""

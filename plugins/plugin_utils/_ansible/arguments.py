@@ -130,10 +130,11 @@ def problems(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[s
 
 
 def comment_warnings(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> list[str]:
-    """Return a warning for each variable whose value seems to end with a comment from an INI inventory.
+    """Return a warning for each string variable whose value seems to end with a comment from an INI inventory.
 
-    This is not an error, because a running cluster may already have such a name or password. The values are not shown,
-    because they may be secret.
+    There are no warnings if the host has no inventory file, or a YAML or JSON file. Vaulted values are skipped. This is
+    not an error, because a running cluster may already have such a name or password. The values are not shown, because
+    they may be secret.
 
     :param names: the variables of the role.
     :param variables: all variables of the host before templating, so that defaults that use such a value are not

@@ -68,7 +68,11 @@ def is_vaulted(value: object) -> bool:
 
 
 def copy_templar(templar: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
-    """Return a templar for other variables. Before 2.19, lookups in a plain copy read the original's variables."""
+    """Return a copy of a templar that evaluates templates with ``variables``.
+
+    Before ansible-core 2.19, ``lookup``, ``query`` and ``q`` are also rebound to the copy, because they would otherwise
+    read the original's variables.
+    """
     copy = templar.copy_with_new_env(available_variables=variables)
     if not _HAS_DATA_TAGGING:
         environment = vars(copy).get("_environment") or copy.environment  # late patch releases warn of the latter
@@ -232,7 +236,8 @@ def is_ignored_in_inventory(name: str) -> bool:
 def load_inventory(path: str, loader: DataLoader, group: str) -> tuple[list[str], t.Any]:
     """Load another inventory, and return the names of a group's hosts and the inventory's ``hostvars``.
 
-    ``ansible-inventory`` would print the variables without evaluating their templates.
+    The list of hosts is empty if the group does not exist. ``ansible-inventory`` is not used, because it would print
+    the variables without evaluating their templates.
     """
     manager = InventoryManager(loader=loader, sources=[path])
     hostvars = HostVars(manager, VariableManager(loader=loader, inventory=manager), loader)

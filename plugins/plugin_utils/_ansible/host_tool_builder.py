@@ -64,7 +64,12 @@ def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
 
 
 def _find_imports(name: str, source: str) -> t.Iterator[str]:
-    """Yield the files that the relative imports of a source file may refer to. Not all of the files exist."""
+    """Yield the files that the relative imports of a source file may refer to. Not all of the files exist.
+
+    For ``from .a import b``, these are ``a.py`` and ``a/b.py``, because ``b`` may be a module too.
+
+    :param name: the path of the source file, against which the imports are resolved.
+    """
     for found in _RELATIVE_IMPORT.finditer(source):
         dots, module, first = found.groups()
         levels = [".."] * (len(dots) - 1)

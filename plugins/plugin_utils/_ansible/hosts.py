@@ -94,8 +94,12 @@ def play_hosts(
     *,
     for_status: bool = False,
 ) -> tuple[PlayHost, ...]:
-    """Return a ``PlayHost`` for each host of ``known_hosts``, with its observed state or the reason why it is absent.
+    """Return a ``PlayHost`` for each of the hosts, with its observed state or the reason why it is absent.
 
+    Only observations of the current batch count. An absent host was excluded from the run, is in another batch, is
+    unreachable, or has failed. A host on which the role does not run is left out, unless etcd lists its member.
+
+    :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     :param for_status: whether to accept observations made for a status report, whose specs have only a few fields.
     :raises InvalidInput: a host is not in the inventory, or its cluster is unknown.
     """
@@ -105,9 +109,10 @@ def play_hosts(
     acting = active.intersection(map(str, variables.get("ansible_play_batch", active)))
 
     def play_host(known: KnownHost) -> PlayHost:
-        """Return a host with its observation from the current batch, or else with the reason why it is absent.
+        """Return a host with its observation if it is in the current batch and has a usable spec, or else as absent.
 
-        An absent host was excluded from the run, is in another batch, is unreachable, or has failed.
+        A host that is not in the play, or is in the batch without a usable spec, "was excluded". Any other active host
+        is in another batch. The remaining hosts are unreachable if their result says so, and have otherwise failed.
         """
         record = records[known.host]
         has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
@@ -169,11 +174,13 @@ def _read_records(hosts: t.Iterable[str], hostvars: t.Any) -> dict[str, _HostRec
 def _identify(
     records: t.Mapping[str, _HostRecord], variables: t.Mapping[str, t.Any], variables_of: VariablesOf | None
 ) -> tuple[KnownHost, ...]:
-    """Return the cluster and the member name of each host in ``records``, in that order.
+    """Return a ``KnownHost``, with the cluster and the member name, for each host in ``records``, in that order.
 
-    A host on which the role does not run is left out, unless etcd lists its member. ``known_hosts`` describes the
-    parameters.
+    A host on which the role does not run is left out, unless the member list of an observed host has its member name.
+    The role does not run on a host that skipped the observation or got no task for it. For a host outside the current
+    batch, a ``when`` condition that is certainly false also counts.
 
+    :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     :raises InvalidInput: the name of a host's cluster cannot be evaluated.
     """
     variables_of = variables_of or variables["hostvars"].__getitem__
@@ -194,7 +201,9 @@ def _identify(
 def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
     """Return whether the role does not run on a host although nothing has failed there.
 
-    The tasks of an imported role are skipped on such a host, and an included role has no tasks for it.
+    If the host has a result of the observation task, this is whether that task was skipped, as in an imported role.
+    Without a result, this is whether the host is in the current batch and has no ``ansible_failed_result``, because an
+    included role has no tasks for such a host.
     """
     if record.result:
         return bool(record.result.get("skipped"))
@@ -251,11 +260,12 @@ def rescued_failure(host_variables: t.Mapping[str, t.Any]) -> str:
 def unread_variables(
     hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
 ) -> t.Iterator[str]:
-    """Yield the ``group_vars`` and ``host_vars`` entries that seem to be meant for ``hosts`` but that Ansible ignores.
+    """Yield the paths of ``group_vars`` and ``host_vars`` entries for ``hosts`` and their groups that Ansible ignores.
 
     Ansible reads these directories next to the inventory and next to the playbook that contains the play, but not next
-    to a playbook that imports that playbook. An entry whose name does not start with ``etcd`` may be meant for other
-    plays, so it only counts if it has variables of this collection.
+    to a playbook that imports that playbook. So the directories of the ``started`` playbooks are searched, unless
+    Ansible reads them anyway. An entry whose name does not start with ``etcd`` may be meant for other plays, so it only
+    counts if it has variables of this collection.
 
     :param started: the playbooks on the command line.
     """

@@ -20,10 +20,11 @@ _LOOKUP_THREADS = 8
 
 
 def name_addresses(variables: t.Mapping[str, t.Any], addresses: t.Collection[str]) -> dict[str, str]:
-    """Return the inventory host of each address that belongs to a host, by address.
+    """Map each of the ``addresses`` to the first inventory host that has it, and omit the addresses of no host.
 
-    A host has the address in its ``ansible_host`` or name, and the addresses in its facts. Host names are resolved on
-    the controller, for at most two seconds in total. Templates are not evaluated, because they may run lookups.
+    A host has the address in its ``ansible_host``, or else its name, and the addresses in its facts. Only if that
+    leaves an address unmatched, the hosts' names are also resolved on the controller, for at most two seconds in total.
+    Templates are not evaluated, because they may run lookups.
     """
     hosts_by_address: dict[str, str] = {}
     hosts_by_name: dict[str, str] = {}

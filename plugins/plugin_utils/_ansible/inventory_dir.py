@@ -57,7 +57,9 @@ def locked_against_move(path: str) -> t.Iterator[str]:
 
 
 def ignore_snapshots_in_git(directory: str) -> None:
-    """Add the snapshot patterns to a directory's ``.gitignore``. ``cluster.json`` is not ignored, and is committed.
+    """Add the missing snapshot patterns to a directory's ``.gitignore``, and create that file if needed.
+
+    The patterns do not match ``cluster.json``, which is meant to be committed.
 
     :raises OSError: ``.gitignore`` cannot be written.
     """
@@ -69,7 +71,7 @@ def ignore_snapshots_in_git(directory: str) -> None:
 
 
 def ignore_earlier_snapshots_in_git(directory: str) -> None:
-    """Add the snapshot patterns to ``.gitignore`` in a backup directory and its siblings, wherever snapshots exist.
+    """Add the snapshot patterns to ``.gitignore`` in ``directory`` and each ``DIRECTORY-*``, if it has ``*.db`` files.
 
     An earlier version may have copied snapshots there without that file. Write errors are ignored.
     """
@@ -101,11 +103,11 @@ def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
 def move_out_of_inventory(
     paths: t.Mapping[str, str], sources: t.Collection[str], *, check_mode: bool
 ) -> tuple[list[str], list[str]]:
-    """Move legacy directories that Ansible would parse as an inventory to their hidden paths.
+    """Move legacy directories that Ansible would parse as an inventory to their hidden paths below ``.etcd``.
 
-    A path that the user has configured is never moved, and only causes a warning. Nothing is moved in check mode.
-
-    A failed move causes a warning too.
+    A path below ``.etcd`` has a legacy path without that component, which is moved if it exists inside an inventory
+    directory. Check mode only announces the move, and a failed move causes a warning. Any other path was configured by
+    the user. It is never moved, and causes a warning if Ansible parses it.
 
     :param paths: the paths that the collection writes to, each with the name of its variable.
     :param sources: the inventory sources.
@@ -167,7 +169,10 @@ def _move(former: str, path: str) -> bool:
 
 
 def _counterpart_path(path: str) -> str:
-    """Convert a hidden path to its legacy path, or the reverse. Any other path is returned unchanged."""
+    """Convert a hidden path (below ``.etcd``) to its legacy path without that component, or the reverse.
+
+    Any other path is returned unchanged.
+    """
     inventory = _inventory_directory(path)
     if inventory:
         return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :])

@@ -21,7 +21,7 @@ def process_mark(process: int) -> str:
 
 
 def abandoned(paths: t.Iterable[str]) -> t.Iterator[str]:
-    """Yield the paths whose names end with the mark of a process that no longer runs on this machine."""
+    """Yield the paths that end with ``MARK``, which names this machine, and the ID of a process that no longer runs."""
     for path in paths:
         try:
             os.kill(int(path.rpartition(MARK)[2]), 0)

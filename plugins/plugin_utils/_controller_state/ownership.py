@@ -89,9 +89,11 @@ def own_directory(
 ) -> tuple[str, str]:
     """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
 
-    The first value is ``path`` or the sibling that belongs to the cluster, or else an unused numbered sibling. With an
-    unused sibling, the second value is ``path`` if that directory has this cluster's CA. Otherwise the second value is
-    empty. A ``path`` that is not a default directory is always the cluster's. Nothing is created.
+    A ``path`` that is not a default directory is always the cluster's. Otherwise, the first value is ``path`` or the
+    sibling that ``choose_directory`` selects, or else an unused numbered sibling. Nothing is created.
+
+    The second value is empty, except that with an unused sibling it is ``path`` in two cases: ``accepts(path)`` is
+    true, or a cluster without data restores a snapshot of version 1.0 of the collection and ``is_used(path)`` is true.
 
     :param accepts: returns whether the members trust the CA in a directory, and have a certificate from that CA.
     :param restored: the cluster whose snapshot is being restored, if the machines are new.
@@ -143,12 +145,14 @@ def _etcdctl_variables(directory: str) -> dict[str, str]:
 
 
 def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
-    """Resolve a default CA directory to the sibling whose recorded owner has hosts in the play's inventory.
+    """Resolve a default CA directory to itself or to the sibling whose recorded owner has hosts in ``hostvars``.
 
-    Clusters on the same machines are distinguished by their inventory files. ``path`` itself is returned if it is
-    numbered, is not a default directory, or has no sibling for a cluster of the same name.
+    ``path`` is returned unchanged if it is not a default CA directory, is numbered, or has no sibling for a cluster of
+    the same name. Otherwise, the candidates are the directories whose owner has the address of a host
+    (``ansible_host``, or else its name). The first candidate whose owner also has a host's inventory file wins, or else
+    the only candidate.
 
-    :raises InvalidInput: the path can mean several clusters.
+    :raises InvalidInput: there is no candidate, or there are several and the inventory files do not decide.
     """
     recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default(path, owner)}
@@ -168,12 +172,15 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
     """Return the controller directory for copies of a cluster's snapshots, given the configured ``path``.
 
-    If possible, the directory has the same name as the CA directory, such as ``etcd-2``. If that directory belongs to
-    another cluster, or only the hosts' reports tie it to this cluster, a sibling is used. Nothing is created.
+    A ``path`` that is not a default directory is returned unchanged. Otherwise, the first choice is the sibling with
+    the name of the default CA directory, such as ``etcd-2``. If that directory belongs to another cluster, the
+    cluster's own sibling or an unused sibling is chosen. An unused sibling is also chosen if only the hosts' reports
+    tie the choice to this cluster. Nothing is created.
 
     :param authorities: the cluster's CA directory.
-    :param reads: whether the caller only reads copies. Until the cluster has its own directory, its copies are in
-        ``path``. If ``path`` belongs to another cluster, only the cluster ID distinguishes the copies.
+    :param reads: whether the caller only reads copies. If the chosen directory does not exist yet, ``path`` is then
+        returned, unless only the hosts' reports tie ``path`` to the cluster, or ``path`` has an owner and the cluster
+        has no ID by which to distinguish its copies.
     :raises InvalidInput: the owner of the directory is uncertain, and ``reads`` is false.
     """
     own = path
@@ -192,9 +199,10 @@ def _is_only_reported(cluster: NamedCluster, directory: str) -> bool:
 
 
 def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
-    """Return the cluster with the IDs recorded in its directory, if its hosts have lost all data and report no ID.
+    """Return the cluster with the IDs recorded in ``directory``, if it has no ID and is the recorded owner.
 
-    Hosts with data report their previous IDs themselves. Any other recorded ID belongs to a destroyed predecessor.
+    A cluster has no ID if its hosts have lost all data. Otherwise, the record is not read and no ID is added: hosts
+    with data report their previous IDs themselves, and any other recorded ID belongs to a destroyed predecessor.
     """
     recorded = Directory(directory) if cluster.ids else read_directory(directory)
     is_own = compare_with_owner(cluster, recorded).verdict is Verdict.OWN
@@ -224,8 +232,9 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
 def assign_directory(path: str, cluster: NamedCluster) -> None:
     """Record the cluster as the owner of a default directory, even if the directory has another owner.
 
-    A record that already has an ID or an address of the cluster is kept. Also delete the cluster's records from sibling
-    directories. Do nothing if ``path`` is not a default directory, and ignore write errors.
+    A record that already has an ID or an address of the cluster is kept. The record of a sibling directory is deleted
+    if it has an ID or an address of the cluster, and also matches the inventory by an address or the inventory file. Do
+    nothing if ``path`` is not a default directory, and ignore write errors.
     """
     if not is_default(path, cluster):
         return
@@ -291,7 +300,8 @@ def _with_siblings(path: str) -> list[str]:
 def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
     """Return the cluster with the IDs and inventory files of the ``present`` record added.
 
-    If there is no record, or the record belongs to a predecessor, return the cluster unchanged.
+    Return the cluster unchanged if there is no record, or if ``is_same`` does not confirm that the record is of this
+    cluster, as with the record of a destroyed predecessor.
     """
     if present is None or not cluster.is_same(present):
         return cluster

@@ -69,9 +69,11 @@ def check_timers(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, Observe
 def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.Iterator[ValidationError]:
     """Yield the errors in a backup schedule: its intervals, its retention and its directory.
 
-    The directory must be absolute, and all durations must parse. Checking stops at the first malformed duration. If
-    ``every`` is set, it must also fit a systemd timer, ``keep`` and the directory must be set, and the directory must
-    not be in ``/tmp`` or ``/var/tmp``. Without ``every``, the directory may also start with ``~`` or ``$``.
+    1. A directory must be absolute. Without ``every``, it may also start with ``~`` or ``$``.
+    2. Each duration that is set must parse, but ``log_every`` may also be "off". The first malformed duration ends all
+       checks.
+    3. Only if ``every`` is set: the directory must be set and be outside ``/tmp`` and ``/var/tmp``, ``every`` must
+       divide an hour or be a number of hours that divides a day, and ``keep`` must be set.
 
     The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
     """

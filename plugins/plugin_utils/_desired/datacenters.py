@@ -70,11 +70,15 @@ def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
 
 
 def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
-    """Return the names of the data centers that have voters.
+    """Return the names of the data centers of these hosts that have voters.
 
     That is normally one data center, and both during a switchover. The result is empty if all of these hosts are
-    standby members. Without a quorum, the standby markers in the members' environments decide. In a new cluster, the
-    first host's data center is the primary.
+    standby members. The first source that exists decides:
+
+    1. The member list of a server with a quorum, matched to the hosts by the member IDs in their data.
+    2. The environments of the members with data: the data centers with a member that has no standby marker, or, if all
+       these members have the marker, the other data centers.
+    3. Otherwise, as in a new cluster, the first host's data center is the primary.
     """
     names = datacenter_names(specs)
     members = listed_members(observed.values(), with_quorum=True)
@@ -92,14 +96,15 @@ def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]
 
 
 def with_standby_roles(specs: Specs, observed: ObservedHosts, *, changes: bool = False) -> tuple[MemberSpec, ...]:
-    """Return the specs of one cluster with ``stands_by`` set for the members of the standby data center.
+    """Return the specs of one cluster with ``stands_by`` set for the members of a data center without voters.
 
     While both data centers have voters, every member that is not a voter counts as a standby member. In a cluster
-    without data centers, set ``had_learners`` instead if a server still has the learner limit for two data centers.
+    without data centers, only ``had_learners`` is set, on all specs, if any server still has the learner limit for two
+    data centers.
 
-    :param changes: whether the run is a switchover, a failover or a restore. The primary is then ``etcd_failover_to``
-        or ``etcd_switchover_to``. If neither is set, it is the first data center with voters, or else the first data
-        center of these hosts.
+    :param changes: whether the run is a switchover, a failover or a restore. All members outside the primary data
+        center are then standby members. The primary is ``etcd_failover_to``, or else ``etcd_switchover_to``, or else
+        the first data center with voters, or else the first data center of these hosts.
     """
     names = datacenter_names(specs)
     if not names:

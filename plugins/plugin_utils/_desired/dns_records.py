@@ -62,9 +62,14 @@ def domains(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
 def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     """Return whether the SRV records for peers (``tls``) and for clients (``client_tls``) are for https.
 
-    The scheme that most observed servers use decides. With a tie or without servers, the URLs in ``etcd_settings``
-    decide, or else ``etcd_tls``. If TLS is optional for clients, the client records are for http only. A client that
-    finds both kinds of records tries both, and fails at https if it has no certificate.
+    The first source that decides is used:
+
+    1. The scheme that most observed servers use, unless there is a tie.
+    2. The URLs in the members' ``etcd_settings``. With both schemes, peers get https and clients get http.
+    3. The first member's ``etcd_tls``. If that is unset, only a new cluster without its own TLS settings gets https.
+
+    If TLS is optional for clients, the client records are for http only. A client that finds both kinds of records
+    tries both, and fails at https if it has no certificate.
     """
     settings = [_settings(variables.get("etcd_settings")) for variables in members]
     running = list(filter(None, map(_environment, members)))
@@ -119,9 +124,10 @@ def _settings(value: t.Any) -> t.Mapping[str, t.Any]:
 def _read_server_entry(host: str, variables: Variables) -> tuple[list[ValidationError], str, str, dict[str, t.Any]]:
     """Return the errors in a host's DNS variables, its domain, its service name, and its entry for the records.
 
-    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``. The name defaults to the member's name in
-    the domain, and the addresses default to ``ansible_host``. The ports, ``etcd_tls`` and the type of ``etcd_settings``
-    are validated too.
+    The entry has ``name``, ``addresses``, ``peer_port`` and ``client_port``, but omits an invalid port. The name is
+    ``etcd_address``, or else the member's name in the domain. The addresses are ``etcd_dns_addresses``, or else the
+    address that Ansible connects to, if that is an IP address other than loopback or link-local. The ports default to
+    2380 and 2379. The ports, ``etcd_tls`` and the type of ``etcd_settings`` are validated too.
     """
     # Empty variables count as unset, as in the role.
     domain = normalize_host_name(str(variables.get("etcd_dns_domain") or ""))

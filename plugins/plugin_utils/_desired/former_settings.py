@@ -16,8 +16,10 @@ _GATES = "feature-gates"
 def translate_settings(version: Version, settings: Settings) -> dict[str, object]:
     """Return the settings translated for an older ``version``.
 
-    A setting or feature gate that was renamed gets its previous name. Settings and values that the version does not
-    support are dropped. A name that no version of etcd knows is kept, so that validation reports it.
+    A setting that the version does not know gets its previous name, unless that name is set too, and is otherwise
+    dropped. A feature gate that the version does not know becomes the boolean setting that it replaced, or is dropped.
+    A setting whose value is a choice that the version does not support is dropped. A name that no version of etcd knows
+    is kept, so that validation reports it.
     """
     named: dict[str, object] = {}
     for name, value in settings.items():

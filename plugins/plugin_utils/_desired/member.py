@@ -46,7 +46,10 @@ def default_member_address(observed: ObservedHost, named: t.Iterable[str] = ()) 
 
 
 def _current_member_address(observed: ObservedHost) -> str:
-    """Return the IP address in the member's peer URL, or an empty string if there is none that the host still has."""
+    """Return the first IP address in the member's peer URLs that the host still has, or else an empty string.
+
+    The URLs come from the running process's environment, or else from the environment file. Host names are ignored.
+    """
     process, files = observed.process, observed.files
     environment = (process.environment if process is not None else None) or files.environment or {}
     for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
@@ -82,13 +85,13 @@ def unset_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterab
 
     The first rule that applies decides:
 
-    1. A member keeps its version unless it is being replaced. So does an unused server that a package has started, if
-       the desired address is a loopback address.
-    2. If the collection does not install etcd on the host, use the version of the installed binary, or else of the
-       package.
-    3. Use the oldest version of the healthy members, or of all members if no member is healthy. That version also works
+    1. An unused server that a package has started keeps its version if the desired address is a loopback address.
+    2. A member keeps its version, unless it is being replaced.
+    3. If the collection does not install etcd on the host, and no required package is missing, use the version of the
+       installed binary, or else of the package.
+    4. Use the oldest version of the healthy members, or of all members if no member is healthy. That version also works
        during an upgrade or a downgrade.
-    4. A new cluster gets the newest known release.
+    5. A cluster without members gets the newest known release.
 
     :param cluster: all observed hosts of the cluster, including this host.
     """
@@ -118,7 +121,10 @@ DOWNGRADE_SOURCE_VERSION = (3, 5)
 def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     """Return the spec with ``newer_data`` set if the member is being downgraded from 3.5 to 3.4, or has been.
 
-    The member keeps the setting for newer data after the downgrade, because removing it would need a restart.
+    The spec is unchanged unless the member has data, and its desired version is a 3.4 release that supports the
+    downgrade. ``newer_data`` is then true if the observed version is 3.5 or newer, or if the server already has the
+    setting that reads newer data. The member keeps that setting after the downgrade, because removing it would need a
+    restart.
     """
     version = Version.parse_or_none(spec.version)
     if (

@@ -48,7 +48,10 @@ def proxy_errors(variables: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def _member_errors(variables: t.Mapping[str, t.Any], endpoints: t.Sequence[t.Any]) -> t.Iterator[str]:
-    """Yield a message unless either endpoints or an SRV domain is set, and a message for each malformed endpoint."""
+    """Yield a message unless exactly one of ``endpoints`` and the SRV domain is set, and for each malformed endpoint.
+
+    An endpoint must be ``HOST:PORT``, optionally as a URL.
+    """
     if bool(endpoints) == bool(variables["proxy_discovery_srv"]):
         yield "Set either proxy_endpoints or proxy_discovery_srv."
     for endpoint in endpoints:

@@ -20,9 +20,12 @@ from .variables import str_list
 def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[str, t.Any]]:
     """Return a Prometheus target group, with ``targets`` and ``labels``, for each member.
 
-    The labels are ``cluster``, ``instance``, ``__scheme__`` and, if set, ``datacenter``. The instance is the member's
-    name, or the inventory name if the member's name is not unique. Hosts beyond ``etcd_discovery_size`` are skipped,
-    because they run a proxy, which would show the metrics of an arbitrary member.
+    The target is ``etcd_address``, or else ``ansible_host`` or the inventory name, with the member's metrics port. The
+    labels are ``cluster``, ``instance``, ``__scheme__`` and, if set, ``datacenter``. The instance is the member's name,
+    or the inventory name if another host has the same cluster name and member name.
+
+    With a bootstrap by discovery, a cluster's hosts beyond ``etcd_discovery_size`` are skipped, because they run a
+    proxy, which would show the metrics of an arbitrary member.
 
     :param hosts: the name and the variables of each inventory host.
     :raises InvalidInput: a variable is invalid, or a host with ``etcd_datacenter`` has no separate metrics port.
@@ -57,7 +60,7 @@ def targets(hosts: t.Sequence[tuple[str, t.Mapping[str, t.Any]]]) -> list[dict[s
 
 
 def _cluster_and_member_name(host: str, variables: t.Mapping[str, t.Any]) -> tuple[str, str]:
-    """Return a host's cluster name and member name, with the defaults applied."""
+    """Return ``etcd_cluster_name`` (by default ``etcd``) and ``etcd_name`` (by default the inventory name)."""
     return str(variables.get("etcd_cluster_name") or "etcd"), str(variables.get("etcd_name") or host)
 
 

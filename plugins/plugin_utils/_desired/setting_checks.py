@@ -78,8 +78,9 @@ def check_setting(name: object, value: object, version: Version) -> list[Validat
 def _check_name(name: str, value: object, version: Version) -> ValidationError | None:
     """Return an error if the setting is unknown, managed by the collection, or not in this version; else ``None``.
 
-    Discovery settings count as managed by the collection. If ``value`` is ``None``, the setting may be missing from
-    this version. ``proxy`` may be set to ``off``.
+    The checks apply in that order. Discovery settings count as managed by the collection, and so does ``proxy``, unless
+    it is ``off`` or this version lacks it. The version is not checked if ``value`` is ``None``. A version error names
+    the setting's replacement or previous name, if there is one.
     """
     described = setting(name)
     if described is None:
@@ -148,7 +149,11 @@ _Problem = t.Optional[t.Tuple[str, str]]
 
 
 def _check_type(kind: str, value: object) -> _Problem:
-    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``."""
+    """Return a problem and its remedy if the value's YAML type does not fit the kind of setting, or else ``None``.
+
+    Strings and numbers fit every kind. A boolean only fits a boolean setting, a mapping to booleans only feature gates,
+    and a list of valid items only a setting that takes a list. Other types never fit.
+    """
     if isinstance(value, t.Mapping):
         return _check_mapping(kind, value)
     if isinstance(value, (list, tuple)):
@@ -161,7 +166,7 @@ def _check_type(kind: str, value: object) -> _Problem:
 
 
 def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
-    """Return a problem and its remedy unless the mapping sets feature gates to booleans."""
+    """Return a problem and its remedy unless the setting is ``feature-gates`` and all values are booleans."""
     if kind != "feature-gates":
         return "is a mapping.", "Use a single value."
     if not all(isinstance(item, bool) for item in value.values()):
@@ -170,7 +175,11 @@ def _check_mapping(kind: str, value: t.Mapping[object, object]) -> _Problem:
 
 
 def _check_list(kind: str, value: t.Sequence[object]) -> _Problem:
-    """Return a problem and its remedy unless the setting takes a list and all items are scalars without commas."""
+    """Return a problem and its remedy unless the setting takes a list and all items are valid.
+
+    Settings for strings, URLs and feature gates take a list. An item must be an integer, or a string that is not blank
+    and has no comma. Booleans are invalid.
+    """
     if kind not in ("strings", "urls", "feature-gates"):
         return "is a list.", "Use a single value."
     for item in value:

@@ -142,7 +142,10 @@ class _MergedSettings(t.NamedTuple):
 
 
 def _check_timing(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield an error if the election timeout is less than five heartbeat intervals, or above etcd's maximum."""
+    """Yield an error if the election timeout is less than five heartbeat intervals, or else if it is too long.
+
+    The limit is etcd's maximum. etcd's defaults apply to unset settings.
+    """
     heartbeat, election = (
         _integer_or_zero(merged.effective(name)) for name in ("heartbeat-interval", "election-timeout")
     )
@@ -223,7 +226,10 @@ def _check_logs(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``."""
+    """Yield errors for https listeners without a certificate, and for an incomplete ``host-whitelist``.
+
+    A listener needs no certificate file if its ``auto-tls`` or ``peer-auto-tls`` is on.
+    """
     for listening, certificate, automatic in _LISTENERS:
         urls = merged.values.get(listening, "")
         if "https://" in urls and certificate not in merged.values and not _is_true(merged.values, automatic):
@@ -232,7 +238,11 @@ def _check_required(merged: _MergedSettings) -> t.Iterator[ValidationError]:
 
 
 def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
-    """Yield an error if ``host-whitelist`` would reject plain HTTP clients, including the health checks."""
+    """Yield an error if ``host-whitelist`` would reject plain HTTP clients, including the health checks.
+
+    If any advertised client URL is http, the list must have the hosts of all such URLs and ``127.0.0.1``. An unset
+    list, or a list with ``*``, allows all hosts.
+    """
     allowed = {item.strip() for item in (merged.values.get("host-whitelist") or "*").split(",")}
     advertised = merged.values.get("advertise-client-urls", "").split(",")
     hosts = [urllib.parse.urlsplit(url.strip()).hostname for url in advertised if url.strip().startswith("http://")]

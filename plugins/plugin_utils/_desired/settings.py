@@ -102,7 +102,12 @@ def minor_version(text: str) -> tuple[int, int]:
 
 
 def in_range(since: str, until: str, version: Version) -> bool:
-    """Return whether a version is within the range that ``since`` and ``until`` of a ``Setting`` describe."""
+    """Return whether a version is within the range from ``since`` to ``until``. An empty bound does not restrict.
+
+    :param since: the first supporting releases, separated by spaces if the setting was backported. The release of the
+        same minor version applies, or else the earliest release.
+    :param until: the last supporting minor version, with all its patch releases.
+    """
     if until and (version.major, version.minor) > minor_version(until):
         return False
     return not since or version >= _first_supporting_version(since, version)
@@ -125,7 +130,11 @@ def first_release(since: str, version: Version) -> str:
 
 
 def format_value(name: str, value: object) -> str:
-    """Format a setting's value as etcd expects it: booleans in lower case, and lists and mappings joined by commas."""
+    """Format a setting's value as the string that etcd expects.
+
+    Booleans are written in lower case, and so are the strings "true" and "false" of a boolean setting. List items, or a
+    mapping's ``KEY=VALUE`` pairs, are joined by commas.
+    """
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, t.Mapping):
@@ -158,11 +167,12 @@ _SECONDS_PER_UNIT = {
 def effective_value(name: str, text: str | None, version: Version) -> str:
     """Return the value that etcd uses for a setting, normalized so that equivalent spellings compare equal.
 
-    If ``text`` is empty or ``None``, etcd's default applies. For a setting that the version does not have, return an
-    empty string, because etcd ignores its environment variable.
+    For a setting that the version does not have, return an empty string, because etcd ignores its environment variable.
+    Otherwise, etcd's default applies if ``text`` is empty or ``None``.
 
-    Booleans become ``true`` or ``false``, durations are given in seconds, lists are sorted without duplicates, and the
-    default quota of 2 GiB becomes ``0``.
+    Booleans become ``true`` or ``false``, and lists are sorted without duplicates. Durations are given in seconds; a
+    plain number counts as nanoseconds, or as hours for ``auto-compaction-retention``. The default quota of 2 GiB
+    becomes ``0``.
     """
     described = setting(name)
     if described is None or not described.known(version):

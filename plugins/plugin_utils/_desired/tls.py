@@ -73,15 +73,19 @@ class TlsChange:
 def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True) -> TlsChange:
     """Return the next step toward the TLS mode in ``etcd_tls``, given the servers' current settings.
 
-    Peer URLs change to https in two steps, because every member must be able to reach the others at all times. First
-    every member receives certificates, and then the members switch their listeners one at a time. Turning TLS off takes
-    the same steps in reverse.
+    If ``etcd_tls`` is unset, ``_mode`` chooses the mode. Peer URLs change their scheme in two steps, because every
+    member must be able to reach the others at all times. The first step is marked as unfinished.
 
-    The result also names the healthy hosts whose clients the change would cut off or that accept clients without
-    certificates, and says whether peers must be accepted from any address. If ``etcd_tls`` is unset, ``_mode`` chooses
-    the mode.
+    * Turning TLS on: all members get certificates. Peers switch to https once every existing server has a CA file for
+      peers, or immediately if no server uses http for peers, as in a new cluster.
+    * Turning TLS off: peers switch to http. The collection's certificates stay while a member that has them still
+      listens for peers with https.
 
-    :param complete: whether every member was observed. The second step does not start without that.
+    The result also names the healthy hosts whose clients the change would cut off, and, if TLS is on, the healthy hosts
+    that accept TLS clients without certificates. It says whether peers must be accepted from any address.
+
+    :param complete: whether every member was observed. Without that, certificates are not removed, and the switch to
+        https only continues if a server has already switched.
     """
     environments = {spec.host: server_environment(observed[spec.host]) for spec in specs}
     running = {host: environment for host, environment in environments.items() if environment}
@@ -116,9 +120,14 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
 def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:
     """Return whether members must accept peers from addresses that are not in the peers' certificates.
 
-    That is needed if a host has temporary IPv6 addresses, which change after a certificate is issued. A single member
-    that already runs has no peers and does not need it. Members that have the setting keep it, because removing it
-    would need a restart. The result is always false if all member addresses are IPv4 addresses.
+    The first rule that applies decides:
+
+    1. False if all member addresses are IPv4 addresses.
+    2. True if an existing server has the setting, because removing it would need a restart.
+    3. True if a host has temporary IPv6 addresses, which change after a certificate is issued. The exception is a
+       single member that already exists, because it has no peers.
+
+    :param running: the environment of each existing server, by host.
     """
     ips = [parse_ip(spec.address) for spec in specs]
     if all(ip is not None and ip.version == 4 for ip in ips):
@@ -141,10 +150,9 @@ def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
 
 
 def inventory_address(spec: MemberSpec) -> str:
-    """Return the address by which the inventory identifies a host.
+    """Return the address that Ansible connects to, or ``etcd_address`` if that address is loopback or invalid.
 
-    That is the address that Ansible connects to. ``etcd_address`` is only the fallback for a loopback or invalid
-    address, because by default the host itself reports ``etcd_address``.
+    ``etcd_address`` is only the fallback because, by default, the host itself reports it.
     """
     return spec.reached_at if is_host(spec.reached_at) and not is_loopback(spec.reached_at) else spec.address
 
@@ -158,9 +166,12 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables.
 
-    The errors are an invalid certificate name, ``etcd_tls`` together with the user's own TLS settings, a relative
-    ``etcd_connect_*`` path, a client certificate or key without the other, and ``etcd_connect_*`` together with the
-    collection's certificates.
+    The errors are:
+
+    * an invalid name in ``etcd_tls_names``, if the host gets the collection's certificates;
+    * ``etcd_tls`` set to true or optional together with the user's own TLS settings;
+    * a relative ``etcd_connect_*`` path, or a client certificate or key without the other;
+    * any ``etcd_connect_*`` path together with the collection's certificates.
     """
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
@@ -181,11 +192,11 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
-    """Return the cluster's TLS mode: the value of ``etcd_tls``, or a default if that is unset.
+    """Return the cluster's TLS mode: the first host's ``etcd_tls``, or a default if that is unset.
 
-    An existing cluster keeps the mode that its advertised client URLs show, which is ``false`` if no server has the
-    collection's certificates. A new cluster gets TLS, unless it only uses loopback addresses or the user provides the
-    certificates.
+    For an existing cluster, the advertised client URLs of the ``managed`` servers decide. The mode is ``false`` if
+    there is no such server or any of them lacks https, ``optional`` if any also advertises http, and otherwise
+    ``true``. A new cluster gets TLS, unless it only uses loopback addresses or the user provides the certificates.
 
     :param running: the environment of each existing server, by host.
     :param managed: the hosts whose servers use the collection's certificates.

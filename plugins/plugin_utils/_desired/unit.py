@@ -57,7 +57,14 @@ class Privileges(t.NamedTuple):
 
 
 def required_privileges(spec: MemberSpec) -> Privileges:
-    """Return the privileges that the server of a valid spec requires."""
+    """Return the privileges that the server of a valid spec requires.
+
+    * ``locked_memory``: a setting turns on mlock.
+    * ``low_ports``: the server listens on a port below 1024.
+    * ``all_files``: the server runs as root, and a setting other than ``data-dir`` has a path.
+    * ``homes`` and ``temporary``: such a path is in a home directory, or in a temporary directory. Outside a container,
+      the configuration and release directories count too.
+    """
     values = settings.environment({name: value for name, value in spec.settings.items() if name != "data-dir"})
     files = [path for value in values.values() for path in _PATH.findall(value)]
     programs = [] if spec.contained else [spec.config_dir, spec.release]
@@ -71,10 +78,12 @@ def required_privileges(spec: MemberSpec) -> Privileges:
 
 
 def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
-    """Yield warnings about privileges that the deployment cannot grant, and about data in a container volume.
+    """Yield warnings about data in a container volume, and about privileges that the deployment cannot grant.
 
-    A Procfile has no unit and Docker has no ambient capabilities, so the host itself must allow locked memory or low
-    ports. A data directory in a container volume is at risk because pruning volumes deletes it.
+    * The data directory is in a container volume, so pruning volumes deletes it.
+    * The server needs locked memory with a Procfile, which has no unit to raise the limit.
+    * The server listens on a port below 1024 with a Procfile, or as a non-root user in Docker's host network, because
+      Docker has no ambient capabilities.
     """
     if containing_volume(spec.data_dir):
         yield (
@@ -245,9 +254,10 @@ def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shut
 
 
 def _container_ulimits(spec: MemberSpec, needs: Privileges) -> t.Sequence[str]:
-    """Return the container's ``--ulimit`` values: the user's limits, and an unlimited ``memlock`` if needed.
+    """Return the container's ``--ulimit`` values: the user's limits, possibly preceded by an unlimited ``memlock``.
 
-    Docker grants capabilities only to root, so locking memory needs a raised limit there.
+    That limit is added if the server needs locked memory, the engine is Docker, and the user has set no ``memlock``
+    limit. Docker grants capabilities only to root, so locking memory needs a raised limit there.
     """
     is_needed = needs.locked_memory and spec.deployment == "docker"
     is_given = any(limit.startswith("memlock=") for limit in spec.container_limits)
@@ -257,7 +267,9 @@ def _container_ulimits(spec: MemberSpec, needs: Privileges) -> t.Sequence[str]:
 def _publish_options(spec: MemberSpec) -> list[str]:
     """Return the ``--publish`` options for the client and peer ports of a container in a bridge network.
 
-    The host itself can always reach the client port on loopback. A standby member publishes the client port only there.
+    Both ports are published at the listen address, where ``::`` also includes ``0.0.0.0``. Unless that is a wildcard
+    address, the client port is also published on loopback, so that the host itself can reach it. A standby member
+    publishes the client port only on loopback.
     """
     listen = listen_address(spec)
     # Engines publish "::" for IPv6 only, while a server that listens there also accepts IPv4.
@@ -274,8 +286,10 @@ def _publish_options(spec: MemberSpec) -> list[str]:
 def _etcdctl_endpoint(spec: MemberSpec) -> str:
     """Return the ``HOST:PORT`` at which etcdctl inside the container reaches the server.
 
-    An http listener is preferred to an https listener, and a wildcard address becomes ``127.0.0.1``. A loopback address
-    is preferred, unless the server uses the user's certificate, which rarely includes loopback.
+    The http client listeners are used if there are any, and otherwise the other client listeners. A wildcard address
+    becomes ``127.0.0.1``. The first loopback address is preferred, except for https with the user's certificate, which
+    rarely includes loopback: then the first other address is preferred. Without listeners, the result is ``127.0.0.1``
+    with the client port.
     """
     listens = parse_listeners(spec, "listen-client-urls")
     plain = [listener for listener in listens if listener.scheme == "http"]  # the unit also prefers http
@@ -314,10 +328,11 @@ def _quote_unit_word(text: str) -> str:
 
 
 def _writable_dirs(spec: MemberSpec) -> list[str]:
-    """Return the directories that etcd must be able to write: the data directory, and the parent of a separate WAL.
+    """Return the directories that etcd must be able to write: the data directory, and the parent of ``wal-dir``.
 
-    etcd creates a WAL directory next to its final path and then renames it, so the parent must be writable. If that
-    parent is ``/``, the WAL directory itself is returned instead.
+    The parent is omitted if ``wal-dir`` is unset or inside the data directory. etcd creates a WAL directory next to its
+    final path and then renames it, so the parent must be writable. If that parent is ``/``, the WAL directory itself is
+    returned instead.
     """
     log = str(spec.settings.get("wal-dir") or "").rstrip("/")
     if not log or f"{log}/".startswith(f"{spec.data_dir.rstrip('/')}/"):

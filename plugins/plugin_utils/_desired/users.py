@@ -45,7 +45,10 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
 
 
 def _mask_user_options(user: t.Any) -> t.Any:
-    """Mask the password in one user's options, and all unknown options, which may be secrets too."""
+    """Mask the password in one user's options, and all unknown options, which may be secrets too.
+
+    Empty values stay unmasked. A value that is not a dictionary is masked entirely, or becomes ``None`` if it is empty.
+    """
     if not isinstance(user, dict):
         return _MASK if user else None
     return {name: value if value in (None, "") or name in _USER_OPTIONS[1:] else _MASK for name, value in user.items()}
@@ -66,8 +69,9 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
 def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster.
 
-    All three variables must be the same on all members. Enabling authentication needs root and its password. The user
-    that the playbooks log in as must not be in ``etcd_users``, and ``_user_problems`` checks each other entry.
+    All three variables must be the same on all members, and the other checks use the first member's values. With
+    ``etcd_auth``, a password must be set, and if it is, ``etcd_auth_user`` must be root. The user that the playbooks
+    log in as must not be in ``etcd_users``, and ``_user_problems`` checks each other entry.
     """
     first = specs[0]
     for name in ("auth", "auth_user", "users"):
@@ -103,8 +107,9 @@ def user_warnings(users: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 def _user_problems(name: str, options: t.Any) -> t.Iterator[tuple[str, str]]:
     """Yield a problem and its remedy for each error in one entry of ``etcd_users``.
 
-    The entry must be a dictionary for a user other than root, with known options, a valid ``state`` and valid lists of
-    keys. A present user needs either a password or ``certificate: true``, but not both.
+    An entry for root, or an entry that is not a dictionary, gets only that error. Any other entry needs known options,
+    a valid ``state``, a boolean ``certificate`` and valid lists of keys. A present user needs either a password or
+    ``certificate: true``, but not both.
     """
     if name == ROOT:
         yield "is not managed here.", "Remove it. Set etcd_auth_password, and etcd_auth_new_password to change that."

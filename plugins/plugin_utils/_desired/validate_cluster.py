@@ -70,9 +70,11 @@ def check(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
 
 
 def check_clusters(specs: t.Sequence[MemberSpec]) -> dict[str, tuple[ValidationError, ...]]:
-    """Return the conflicts between different clusters, such as shared ports, directories or SRV records.
+    """Return the conflicts between different clusters. Conflicts within a cluster are not included.
 
-    The result maps cluster names to errors. Each error is listed under every cluster that it involves.
+    The conflicts are ports, service names or directories that servers share on a machine, hosts that are the same
+    machine with the same resources, and shared SRV records. The result maps cluster names to errors. Each error is
+    listed under every cluster that it involves.
     """
     errors_by_cluster: dict[str, dict[ValidationError, None]] = {}
     resources_by_machine: dict[str, list[_Resources]] = {}
@@ -130,8 +132,8 @@ def check_proxies(
 def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     """Yield warnings about a valid cluster.
 
-    They cover an even number of members, user names that are too long for a certificate, client ports without TLS,
-    risky settings, and the ``host_warnings`` of each host.
+    They cover an even number of members, user names that are too long for a certificate, client ports without TLS
+    outside loopback, and for each host its deprecated or risky settings and its ``host_warnings``.
 
     :param members: the number of the cluster's hosts in the inventory.
     """
@@ -157,7 +159,8 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
     """Yield errors for members that do not fit together in their variables, versions, data centers or listeners.
 
     Cluster-wide variables must be equal, versions at most one minor version apart, and the data centers valid. On
-    several machines, the peer URLs must be reachable. ``listen-client-http-urls`` is only allowed with a single member.
+    several machines, each member must listen on its peer port, and not only on loopback. ``listen-client-http-urls`` is
+    only allowed with a single member.
     """
     yield from _check_common_variables(specs)
     yield from _check_versions(specs)
@@ -229,8 +232,8 @@ def _check_unique(
 ) -> t.Iterator[ValidationError]:
     """Yield an error for each value in ``keys`` that several hosts share.
 
-    If different machines share an address and each has other addresses, the error is about ``etcd_address`` instead,
-    and lists the other addresses.
+    Unless ``variable`` is ``etcd_name``, there is a special case: if these hosts are all different machines and each
+    has other addresses, the error is about ``etcd_address`` instead, and lists the other addresses.
 
     :param what: a description of the value for the message, such as "the peer URL".
     :param variable: the variables that the error is about.
@@ -320,7 +323,11 @@ def _machine_resources(spec: MemberSpec) -> _Resources:
 
 
 def _check_shared_machine(first: _Resources, second: _Resources) -> t.Iterator[ValidationError]:
-    """Yield errors if two servers on the same machine conflict in their ports, service names or directories."""
+    """Yield errors if two servers are on the same machine and conflict in their ports, service names or directories.
+
+    Ports conflict if they are equal and their listen addresses overlap. The two configuration directories, or any two
+    data or WAL directories, conflict if they are equal or one contains the other.
+    """
     if first.machine != second.machine:
         return
     pair = f"{first.host} and {second.host} are on the same machine"

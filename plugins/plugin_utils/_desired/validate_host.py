@@ -99,10 +99,11 @@ def check_dns_variables(
 
 
 def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service.
+    """Yield the errors in the variables for a bootstrap by DNS or by a discovery service. Ignore other bootstraps.
 
-    With DNS, the variables for the records must be valid, and etcd 3.4 needs https peer URLs. With discovery, the etcd
-    version must support the protocol, the size must not be negative, and the service's URLs and token must be valid.
+    With DNS, the variables for the records must be valid, and etcd 3.4 needs https peer URLs. With discovery, the
+    protocol must be known: ``v3`` needs etcd 3.6 or newer, and the other protocols need a version before 3.7. The size
+    must not be negative, and the service's URLs and token must be valid.
     """
     version = Version.parse_or_none(spec.version)
     if spec.bootstrap == "dns":
@@ -128,9 +129,10 @@ def _check_bootstrap(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in the discovery service's URLs and in the discovery token.
+    """Yield the errors in the discovery service's URLs and in the discovery token, if a token is set.
 
-    The URLs are only checked for the protocols ``v2`` and ``public``, and ``public`` allows at most one URL.
+    The URLs are not checked for the protocol ``v3``. For the other protocols, a URL defaults to http, and the token may
+    be a URL too. The protocol ``public`` allows at most one URL.
     """
     by_url = spec.protocol != "v3"
     if spec.protocol == "public" and len(spec.discovery_endpoints) > 1:
@@ -256,9 +258,9 @@ def _check_ports(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield errors for directories that are malformed, hidden from the unit, or wrongly inside the data directory.
 
-    The data, configuration and release directories, the WAL directory and log files must pass ``check_directory``.
-    Under systemd, the data and the WAL must not be in a home or temporary directory. The configuration directory must
-    not be inside the data directory.
+    The data and configuration directories must pass ``check_directory``, and so must the release directory outside a
+    container. Only under systemd, an absolute WAL directory and log files must pass too, and the data and the WAL must
+    not be in a home or temporary directory. The configuration directory must not be inside the data directory.
     """
     for variable, path in (
         ("etcd_data_dir", spec.data_dir),
@@ -278,7 +280,10 @@ def _check_paths(spec: MemberSpec) -> t.Iterator[ValidationError]:
 
 
 def _writable_paths(spec: MemberSpec) -> t.Iterator[tuple[str, str]]:
-    """Yield the variable and the path for each WAL directory or log file that the systemd unit makes writable."""
+    """Yield the variable and the path for each absolute path in ``wal-dir`` and ``log-outputs``.
+
+    Yield nothing unless the deployment is systemd, whose unit makes these paths writable.
+    """
     if spec.deployment == "systemd":
         for name in ("wal-dir", "log-outputs"):
             paths = [item.strip() for item in str_list(spec.settings.get(name))]
@@ -306,7 +311,10 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _check_container(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in a container's image, network, directories, nameservers, mounts and options.
 
-    A version in the image's tag must equal ``etcd_version``.
+    The image name must parse, and a version in its tag must equal ``etcd_version``. The network must be a known choice,
+    and nameservers must be IP addresses. The data, configuration and WAL directories, and both paths of each mount
+    (``SOURCE[:TARGET[:OPTIONS]]``), must be paths that can be mounted. Options must be well-formed and not reserved for
+    the unit.
     """
     try:
         image = ImageName.parse(spec.release)
@@ -346,8 +354,9 @@ def _check_engine_options(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _check_version_and_settings(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_version``, ``etcd_upgrade_through`` and ``etcd_settings``.
 
-    The last two are only checked if the version is supported. It is also an error to unset a setting that every member
-    needs, such as ``data-dir``.
+    The version must be written in its canonical form. If it cannot be parsed or is unsupported, nothing else is
+    checked. Each entry of ``etcd_upgrade_through`` must be a release of a supported minor version. The settings must be
+    valid for the version, and must not unset a setting that every member needs, such as ``data-dir``.
     """
     try:
         version = Version.parse(spec.version)

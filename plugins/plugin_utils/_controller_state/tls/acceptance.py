@@ -94,7 +94,11 @@ def _extension_problem(authority: x509.Certificate) -> str:
 
 
 def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
-    """Return whether Go's verifier handles an extension, which it must if the extension is critical."""
+    """Return whether Go's verifier handles an extension, which it must if the extension is critical.
+
+    In name constraints, all names must be of a type that Go knows. In subject alternative names, one such name is
+    enough. Any other extension must be in ``_KNOWN_TO_GO``.
+    """
     if isinstance(extension.value, x509.NameConstraints):
         return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))
     if isinstance(extension.value, x509.SubjectAlternativeName):
@@ -125,7 +129,12 @@ def _key_problem(authority: x509.Certificate) -> str:
 def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
     """Return why clients or peers would reject a member's certificate, or an empty string if they accept it.
 
-    This checks that etcd can parse the certificate, its signature hash, and its extended key usage.
+    The first of these problems is returned:
+
+    1. etcd cannot parse the certificate.
+    2. The certificate is signed with a broken hash, such as SHA-1, and is not self-signed.
+    3. It has an extended key usage that allows neither "any" nor server authentication (with ``connects``, both server
+       and client authentication).
 
     :param connects: whether the member also uses the certificate as a client certificate.
     """
@@ -143,7 +152,11 @@ def member_problem(certificate: x509.Certificate, *, connects: bool) -> str:
 
 
 def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:
-    """Yield the host names and addresses for which a CA's name constraints forbid certificates."""
+    """Yield the host names and addresses for which a CA's name constraints forbid certificates.
+
+    A name is forbidden if the CA has permitted subtrees of the name's type (DNS or IP) and the name is in none of them,
+    if it is in an excluded subtree, or if it is a wildcard that covers an excluded domain.
+    """
     constraints = find_extension(authority, x509.NameConstraints)
     if constraints is None:
         return
@@ -157,9 +170,10 @@ def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Ite
 
 
 def _is_in_subtrees(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
-    """Return whether a name is within any of the subtrees of a name constraint.
+    """Return whether an IP address is in a network of the subtrees, or a DNS name is in or below one of their domains.
 
-    A domain with a leading dot matches only its subdomains.
+    Case is ignored. An empty domain matches every DNS name, and a domain with a leading dot matches only its
+    subdomains. Other types of names never match.
     """
     for subtree in subtrees:
         if isinstance(name, x509.IPAddress) and isinstance(subtree, x509.IPAddress):
@@ -173,7 +187,7 @@ def _is_in_subtrees(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralNam
 
 
 def _wildcard_matches_subtree(name: x509.GeneralName, subtrees: t.Iterable[x509.GeneralName]) -> bool:
-    """Return whether a wildcard name, such as ``*.example.com``, matches the domain of any of the subtrees."""
+    """Return whether the name is a wildcard that covers a subtree's domain, as ``*.b.org`` covers ``a.b.org``."""
     domains = {subtree.value.lower().lstrip(".") for subtree in subtrees if isinstance(subtree, x509.DNSName)}
     parent = name.value.lower()[2:] if isinstance(name, x509.DNSName) and name.value.startswith("*.") else ""
     return bool(parent) and parent in {domain.partition(".")[2] for domain in domains}

@@ -131,7 +131,10 @@ def intermediates(chain: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate
 
 
 def _with_issuers(chain: t.Sequence[x509.Certificate]) -> list[x509.Certificate]:
-    """Return the first certificate and then its issuers up to the root, picked from the unordered rest of ``chain``."""
+    """Return the first certificate and then its issuers up to the root, picked from the unordered rest of ``chain``.
+
+    The list ends early if an issuer is missing.
+    """
     issuers, others = [chain[0]], list(chain[1:])
     while issuers[-1].issuer != issuers[-1].subject:
         issuer = next((other for other in others if is_issuer(other, issuers[-1])), None)
@@ -302,15 +305,17 @@ def replacement_reason(
 ) -> str:
     """Return why a certificate must be replaced, such as "is missing", or an empty string if it can stay.
 
-    A certificate must be replaced if it is missing, unreadable, outside its validity period, from another CA, lacks a
-    name, or is due for renewal.
+    The first check that applies decides:
+
+    1. The certificate is missing, unreadable, or outside its validity period.
+    2. ``authority`` has not signed it. If a CA in ``keeps`` has, the certificate stays without further checks.
+    3. It lacks one of the ``names``.
+    4. With ``renews``, it is past half of its lifetime.
 
     :param text: the content of the certificate file, or ``None`` if there is no file.
     :param names: the names that the certificate must be valid for. It may have more names.
-    :param authority: the CA that should have issued the certificate.
     :param keeps: other CAs whose certificates stay until they expire, because a certificate from ``authority`` would
         not be accepted yet.
-    :param renews: whether to replace a certificate that is past half of its lifetime.
     """
     if not text:
         return "is missing"
@@ -386,9 +391,10 @@ def summary(text: str) -> str:
 
 
 def is_issuer(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
-    """Return whether a certificate names this CA as its issuer, by key identifier or else by name.
+    """Return whether a certificate names this CA as its issuer.
 
-    The signature is not verified; ``has_issued`` does that.
+    The authority key identifier decides if the certificate has that extension. Only otherwise is the issuer's name
+    compared. The signature is not verified; ``has_issued`` does that.
     """
     named = find_extension(certificate, x509.AuthorityKeyIdentifier)
     if named is None or named.key_identifier is None:
@@ -415,9 +421,10 @@ def has_issued(authority: x509.Certificate, text: str) -> bool:
 
 
 def _verify_signature(authority: x509.Certificate, certificate: x509.Certificate) -> None:
-    """Verify a signature with the kinds of keys that etcd supports.
+    """Verify that the CA has signed the certificate with an Ed25519, ECDSA or RSA (PKCS #1 v1.5) key.
 
-    :raises InvalidSignature: the CA has not signed the certificate.
+    :raises InvalidSignature: the issuer's name is not the CA's subject, the key is of another type, or the signature
+        does not match.
     """
     key, digest = authority.public_key(), certificate.signature_hash_algorithm
     signed = (certificate.signature, certificate.tbs_certificate_bytes)

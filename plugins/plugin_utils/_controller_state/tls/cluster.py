@@ -129,7 +129,9 @@ def needed_certificates(
 def previous_user(spec: MemberSpec, observed: ObservedHost) -> str:
     """Return the user that a member runs as if it has yet to restart with a new group, or else an empty string.
 
-    Until that restart, this user owns the keys, because the running server cannot read them through the new group.
+    This is the owner of the data directory, provided that the server runs with the collection's certificates, the spec
+    has a service user, and the directory's group differs from the spec's group. Until the restart, this user owns the
+    keys, because the running server cannot read them through the new group.
     """
     data = next((directory for directory in observed.directories if directory.path == observed.data.path), None)
     runs = observed.process is not None and is_managed(spec, server_environment(observed))
@@ -148,7 +150,10 @@ def _own_files(spec: MemberSpec, observed: ObservedHost) -> list[ObservedCertifi
 
 
 def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Describe the keys that another group can read instead of the service's group."""
+    """Return a message for each key of the collection's certificates whose group is known and is not the service's.
+
+    The list is empty if the spec has no service user.
+    """
     return [
         f"the key of {file.path} has the group {file.key_group}"
         for file in _own_files(spec, observed)
@@ -157,9 +162,11 @@ def _keys_of_other_groups(spec: MemberSpec, observed: ObservedHost) -> list[str]
 
 
 def _unsafe_access(spec: MemberSpec, observed: ObservedHost) -> list[str]:
-    """Describe each certificate file, key or directory whose owner, group or mode needs to be corrected.
+    """Return a message for each of the collection's certificate files, keys or directories with unsafe access.
 
-    While the member has yet to restart with a new group, only the keys that the new group cannot read are described.
+    Access is unsafe if the host reports that the owner, group or mode needs to be corrected. While the member has yet
+    to restart with a new group, these reports are ignored, and only the keys that do not have the new group are
+    described.
     """
     files = _own_files(spec, observed)
     if previous_user(spec, observed):

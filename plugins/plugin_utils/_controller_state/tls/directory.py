@@ -132,7 +132,13 @@ class Directory:
         *,
         is_chosen: bool = False,
     ) -> None:
-        """Refer to the directory without reading or creating it. Without ``vault``, there are no vault passwords."""
+        """Refer to the directory without reading or creating it.
+
+        :param vault: the vault passwords. By default, there are no passwords.
+        :param texts: file contents by name. If any are given, the CAs are in memory, and these contents are read
+            instead of the files.
+        :param is_chosen: whether the user has named the directory for this run in an extra variable.
+        """
         self._path = path
         self.is_chosen = is_chosen
         self._vault = vault or Vault()
@@ -230,7 +236,8 @@ class Directory:
     def _cross(self, kind: str, previous: t.Sequence[x509.Certificate]) -> tuple[x509.Certificate, ...]:
         """Return the cross-signed certificate of the current CA, followed by the previous CA's intermediates.
 
-        Return an empty tuple if there is no such certificate, or if the previous CA's path length makes it useless.
+        Return an empty tuple if ``KIND-cross.crt`` is missing, if there is no ``previous`` CA, or if the path length
+        constraints of the previous CA forbid cross-signing.
         """
         text = self.read(f"{kind}-cross.crt")
         if not text or not previous or not certificates.can_cross_sign(previous):
@@ -238,7 +245,11 @@ class Directory:
         return (*self._certificates(f"{kind}-cross.crt", text), *certificates.intermediates(previous))
 
     def _issuers(self, kind: str) -> tuple[tuple[x509.Certificate, ...], ...]:
-        """Return two tuples: the certificates of the current CA and of the previous CA. Either may be empty."""
+        """Return two tuples: the certificates in ``KIND.crt`` (the current CA) and in ``previous-KIND.crt``.
+
+        The second tuple is empty without a previous CA. Both are empty without a current CA, even if a previous CA
+        exists.
+        """
         text, before = self.read(f"{kind}.crt"), self.read(f"previous-{kind}.crt")
         if text is None:
             return (), ()
@@ -275,7 +286,10 @@ class Directory:
         return bool(texts)
 
     def encrypt_keys(self) -> bool:
-        """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted."""
+        """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted.
+
+        CAs in memory are left unchanged.
+        """
         if not self.encrypts or self._given:
             return False
         names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._data(name) or b"")]
@@ -327,9 +341,17 @@ class Directory:
     def _changed_texts(self, update: Update, now: dt.datetime) -> dict[str, str | None]:
         """Return the new content of each file that an update changes, with ``None`` for a file to remove.
 
-        Missing CAs are generated, and CAs past half of their lifetime are renewed. As ``update`` asks, CAs are also
-        rotated unless a rotation is in progress, the client CA is reused for peers, the members' CAs are recorded as
-        previous CAs, and the previous peer CA is dropped. Nothing is written.
+        Write nothing.
+
+        For each kind of CA, only the first matching case applies:
+
+        1. The peer CA is missing, and the client CA has issued ``update.former_peer``: reuse the client CA for peers.
+        2. With ``update.adopt``, the CA exists: record the CAs that the members trust as its previous CAs.
+        3. The CA is missing, or ``update.replace`` is set and there is no previous CA yet: generate a new CA.
+        4. The CA is self-signed and past half of its lifetime: renew its certificate.
+
+        Then ``update.forget`` removes the previous peer CA, and ``update.replaced_peers`` is appended to the previous
+        peer CAs if it is not there yet. These two changes and case 2 also remove the cross-signed certificate.
         """
         texts: dict[str, str | None] = {}
         for kind in KINDS:

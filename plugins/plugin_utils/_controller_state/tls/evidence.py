@@ -62,7 +62,10 @@ def trusted_files(specs: Specs, observed: ObservedHosts) -> dict[str, list[Trust
 
 
 def majority_cas(files: t.Iterable[TrustedFile]) -> tuple[x509.Certificate, ...]:
-    """Return the CAs that are in most of the intact files, and in at least two, so that no single host can add a CA."""
+    """Return the CAs that are in more than half of the intact files, and in at least two of them.
+
+    The minimum of two ensures that no single host can add a CA.
+    """
     intact = [certificates.readable_certificates(file.text) for file in files if file.is_intact]
     counts = collections.Counter(authority for authorities in intact for authority in dict.fromkeys(authorities))
     return tuple(authority for authority, count in counts.items() if count > max(len(intact) / 2, 1))

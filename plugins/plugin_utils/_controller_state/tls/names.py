@@ -77,9 +77,10 @@ def certificate_names(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> 
 def _known_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> list[x509.Certificate]:
     """Return the CAs that may have signed the members' current certificates.
 
-    These are the current and previous CAs in ``trusts``, and other CAs that most members trust. Members still trust the
-    previous CA in the run after it was removed from the directory, which may be the run that replaces their
-    certificates. The CAs in ``accepted`` are excluded, because they sign for clients only.
+    These are the current and previous CAs in ``trusts``, plus the CAs that most members trust and that are in no bundle
+    of ``trusts``. Members still trust the previous CA in the run after it was removed from the directory, which may be
+    the run that replaces their certificates. The CAs in ``accepted/`` are in a bundle, so they are excluded: they sign
+    for clients only.
     """
     own = [authority for trust in trusts.values() for authority in (trust.authority, *trust.previous)]
     in_directory = {authority for trust in trusts.values() for authority in certificates.read_certificates(trust.text)}
@@ -97,9 +98,16 @@ def _member_names(
 ) -> Names:
     """Return the ``Names`` for one member's certificates: which names are required, signed, added and omitted.
 
-    The configured names, loopback, the listen addresses and the member's listed peer addresses are required. A new
-    certificate also gets the host's other IP addresses, its hostname, and the verified names of its current
-    certificate. A host name that only the host reports is omitted unless ``is_dedicated`` is set.
+    * Required: the trusted ``etcd_address``, loopback, ``etcd_tls_names``, the permanent addresses that match the
+      listen address, and the member's peer hosts in the member list. With discovery, all members' addresses are
+      required too, and with DNS bootstrap the domain.
+    * Signed: the required names, the address at which Ansible reaches the host, all its IP addresses, its hostname, and
+      the verified names of its current certificate.
+    * Added: the signed names, apart from loopback, that the current server or peer certificate lacks.
+    * Omitted: the names that the host reports or that its current certificate claims, but that are not signed.
+
+    The hostname and the peer hosts are only reported by the host. They are included if they are IP addresses, if the
+    inventory or the verified certificate confirms them, or if ``is_dedicated`` is set and they are not wildcards.
 
     :param addresses: ``etcd_address`` of each host for which that value can be trusted.
     :param known: the CAs that may have signed the member's current certificates.

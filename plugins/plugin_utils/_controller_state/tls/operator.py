@@ -26,12 +26,14 @@ _NAME = "operator"
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
     """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
 
-    A certificate is kept until half of its lifetime, or if this run cannot sign. The key is not encrypted, because
-    etcdctl must read it, so a ``.gitignore`` is written that keeps it out of the repository. Each clone of the
-    repository gets its own certificate in the first run that can sign.
+    A new key and certificate are written if the certificate is missing, invalid, from another CA, past half of its
+    lifetime, or does not match the key. That step is skipped silently if this run cannot sign. The key is not
+    encrypted, because etcdctl must read it, so a ``.gitignore`` is written that keeps it out of the repository. Each
+    clone of the repository gets its own certificate in the first run that can sign.
 
-    ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it. During a rotation without cross-signing, etcdctl
-    gets the file ``operator.ca.crt`` with both CAs instead.
+    ``ca.crt`` is rewritten as plain PEM if etcdctl cannot read it. During a rotation without cross-signing, a
+    certificate from the previous CA is kept, and etcdctl gets the file ``operator.ca.crt`` with both CAs instead of
+    ``ca.crt``.
 
     :param urls: the members' client URLs. Only the https URLs are written.
     """
@@ -65,7 +67,8 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
 def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:
     """Yield the members' client URLs in a form that the controller can use.
 
-    A name that only the DNS servers of the group ``dns`` can resolve is replaced by the host's address.
+    If a member bootstraps by DNS and the collection manages the DNS servers (``dns_hosts``), the host in its URLs is
+    replaced by its first own address, because only these servers can resolve the name. Other URLs are unchanged.
     """
     served = {spec.host: spec.own_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
     for member in desired:

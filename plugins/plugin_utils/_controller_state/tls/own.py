@@ -34,11 +34,14 @@ def check_user_certificates(
 ) -> tuple[list[ValidationError], list[str]]:
     """Validate the user-provided certificates in ``etcd_settings``, and return errors and notes.
 
-    A problem is an error if the server does not use the file yet, and a note if it already does. A certificate that
-    expires within 30 days also gets a note. Hosts with the collection's certificates are skipped.
+    Hosts with the collection's certificates are skipped. On the other hosts:
 
-    This checks that the service user can read the files, and checks the validity period, names, key usage and issuer of
-    the server and peer certificates.
+    * A TLS file that the service user cannot read is an error, if the server does not use it yet or is being adopted.
+    * An unusable CA file that the running server does not use yet is an error, and ends the checks of its certificate.
+    * The server and peer certificates are checked for their validity period, the hosts of their https URLs, key usage
+      and issuer. A problem is an error if the running server does not use the file yet, and otherwise a note. With
+      ``etcd_connect_*`` variables, the server certificate needs no client usage and may have another issuer.
+    * A certificate without a problem gets a note if it expires within 30 days.
     """
     errors: list[ValidationError] = []
     notes: list[str] = []
@@ -82,10 +85,10 @@ def check_user_certificates(
 def _unreadable_file_errors(
     spec: MemberSpec, observed: ObservedHost, environment: t.Mapping[str, str]
 ) -> t.Iterator[ValidationError]:
-    """Yield an error for each TLS file that the service user cannot read but that the server will need.
+    """Yield an error for each TLS file in the desired ``environment`` that the service user cannot read.
 
-    A file that the server already uses only counts during an adoption, because the previous unit may run as another
-    user.
+    A file that the server already uses for the same setting only counts during an adoption, because the previous unit
+    may run as another user.
     """
     is_adopted = observed.process is not None and observed.files.environment is None
     uses = server_environment(observed)
@@ -116,8 +119,9 @@ def _certificate_problem(
 ) -> str:
     """Return why clients or peers would reject a certificate, or an empty string if no problem is found.
 
-    The problems are an unreadable file, a certificate outside its validity period, a missing name, a
-    ``member_problem``, a CA that etcd cannot parse, and an issuer that is not in ``authorities``.
+    The first of these problems is returned: an unreadable file, a certificate outside its validity period, a missing
+    name, a ``member_problem``, a CA that etcd cannot parse, and no CA in ``authorities`` that issued the certificate or
+    its chain. An empty file without a reported problem passes.
 
     :param authorities: the CA file that must contain the certificate's issuer, if there is such a file.
     :param names: the host names and addresses that the certificate must cover.

@@ -204,8 +204,9 @@ def _plan_tls(
 def is_begun_elsewhere(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:
     """Return whether another run has started to create the cluster with CAs that are not in ``trusts``.
 
-    Concurrent runs may each have written their CAs to some of the hosts, and then no run starts a server. The run whose
-    CAs are on the first host may be repeated, so the result is false for that run.
+    That is the case if some host has a parsable CA file of the collection without any CA of ``trusts``, and the first
+    host has no file with a CA of ``trusts``. Concurrent runs may each have written their CAs to some of the hosts, and
+    then no run starts a server. The run whose CAs are on the first host may be repeated.
     """
     known_authorities = {
         spec.host: [
@@ -331,8 +332,10 @@ def _refuse_required_names(
 ) -> None:
     """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
 
-    Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name. Both the desired settings and
-    the current settings of members with other certificates are checked. A single member is not checked.
+    Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name. ``peer-cert-allowed-hostname``
+    fails unless the signed ``names`` of every member match at least one of its host names. Both the desired settings
+    and the current settings of members with other certificates are checked. A cluster with a single member is not
+    checked.
 
     :raises PlanRefused: a member would reject its peers.
     """
@@ -355,10 +358,11 @@ def _refuse_required_names(
 
 
 def _unknown_peer_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
-    """Return the members' peer CA files that the directory lacks, if the directory has all of their client CAs.
+    """Return the contents of the members' peer CA files that have no CA of ``trusts``, the CAs in the directory.
 
-    Another cluster that shares the directory may then have rotated the peer CA. Another cluster's own directory, or an
-    older copy, would not have the client CAs.
+    The list is empty unless the members trust client CAs and the directory has all of them. Another cluster that shares
+    the directory may then have rotated the peer CA. Another cluster's own directory, or an older copy, would not have
+    the client CAs.
     """
     clients = "".join(trusted.get(CLIENTS, ()))
     if trusts is None or not clients or not all(_check_cas_known(clients, trusts)):
@@ -369,8 +373,9 @@ def _unknown_peer_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts |
 def _previous_cas(files: t.Sequence[TrustedFile]) -> str:
     """Return the PEM bundle of CAs that members keep trusting if the user replaces CAs that the directory lacks.
 
-    These are the CAs that most members agree on. If there are none, as with a single member, the user's request covers
-    the CAs that the members report, and the plan shows them.
+    These are the CAs that most members agree on. If there are none, as with a single member, the bundle has all CAs of
+    the intact files, or of all files if no file is intact. The user's request covers these CAs, and the plan shows
+    them.
     """
     reported = [file for file in files if file.is_intact] or files
     authorities = majority_cas(files) or [
@@ -380,7 +385,10 @@ def _previous_cas(files: t.Sequence[TrustedFile]) -> str:
 
 
 def _copied_ca_names(update: Update, before: Trusts | None, after: Trusts) -> list[str]:
-    """Return the subject names of the CAs that an update copies from the members into the directory."""
+    """Return the quoted subject names of the CAs that an update copies from the members into the directory.
+
+    These are the previous CAs in ``after`` that the members reported in ``update``, and that were not in ``before``.
+    """
     reported = "".join((*update.trusted.values(), update.replaced_peers))
     previous = dict.fromkeys(certificates.to_pem(authority) for trust in after.values() for authority in trust.previous)
     return [

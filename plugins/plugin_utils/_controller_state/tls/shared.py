@@ -68,13 +68,16 @@ def find_ca_directory(
     restored: Identity | None = None,
     check_mode: bool,
 ) -> ClusterCADirectory:
-    """Find the CA directory of a cluster, and copy the default directory if another cluster shares its CA.
+    """Return the CA directory of a cluster, whether it must rotate a shared CA, and a note about its applications.
 
-    If the user has named the directory for this run, the cluster is recorded as its owner, unless the owner is in
-    another inventory. Nothing is written in check mode.
+    The first matching case applies. Nothing is written in check mode.
 
-    The result also says whether the cluster must rotate a shared CA, and has a note on the consequences for
-    applications. For CAs in memory, ``path`` is returned as it is.
+    1. For CAs in memory, ``path`` is returned as it is.
+    2. If the user has named the directory for this run, and its recorded owner is not in another existing inventory,
+       the absolute path is returned. The cluster is recorded as the owner of a default directory.
+    3. Otherwise, ``own_directory`` selects ``path`` or a sibling by the owner records and by the CAs that the members
+       accept. If the cluster needs a new sibling but uses the CA in ``path``, which belongs to another cluster,
+       ``path`` is copied to the sibling. Check mode returns ``path`` instead of that copy.
 
     :param path: the directory that ``etcd_tls_dir`` names.
     :param accepted: the contents of the CA files with which the members verify clients.
@@ -130,9 +133,12 @@ def find_ca_directory(
 def _check_shared_ca(
     own: str, path: str, owner: NamedCluster | None, target: str, open_directory: t.Callable[[str], Directory]
 ) -> tuple[bool, str]:
-    """Return whether the cluster still shares its CA with another cluster, and a note on the remaining steps.
+    """Return whether the cluster still shares its client CA with another cluster, and a note on the remaining steps.
 
-    The note is empty if the clusters never shared a CA or are fully separated.
+    Only a CA in ``path`` that the collection generated counts as shared. The flag is true if that CA is also this
+    cluster's current CA. If it is the current or the previous CA, the note says to give this cluster's applications new
+    certificates and then to remove the previous CA. If it has only cross-signed this cluster's CA, the note says to
+    rotate the other cluster's CA too. Otherwise, the note is empty.
 
     :param own: the directory from which this cluster's CAs are read.
     :param path: the default directory, which belongs to the other cluster ``owner``.

@@ -47,7 +47,11 @@ class UnmanagedCertificate:
 
 
 def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[UnmanagedCertificate]:
-    """Yield another tool's certificate for each TLS port of each running member that uses such certificates."""
+    """Yield the client-facing and peer certificates of running members that do not use the collection's certificates.
+
+    There is an entry for each of the two ports that listens with https, with the paths of the certificate, key and CA
+    file, and the contents of the certificate and CA file. Servers that have never been used are skipped.
+    """
     for spec in specs:
         host = observed[spec.host]
         if host.process is None or host.unused or is_managed(spec, host.process.environment):
@@ -92,10 +96,17 @@ def refuse_rejected_certificates(
 ) -> None:
     """Refuse the run if members or applications would be rejected while old and new certificates are mixed.
 
+    A host that uses TLS for peers without a CA file is refused for that reason alone. Each other certificate that has a
+    path is refused for the first of these problems:
+
+    1. The signing CA of its kind has not issued the certificate.
+    2. For a client-facing certificate, the member trusts client CAs that ``trusts`` lacks.
+    3. For a peer certificate, the member would not accept certificates from the signing CA.
+
+    :param former: the members' current certificates, which come from another tool.
     :param trusts: the CAs that the members will trust, and that sign the new certificates.
     :param directory: the path of the CA directory, for messages.
-    :raises PlanRefused: a member has no CA file for peers, has a certificate from another CA than the signing CA,
-        trusts client CAs that ``trusts`` lacks, or would not accept the new peer certificates.
+    :raises PlanRefused: there is such a problem.
     """
     issued: dict[str, list[UnmanagedCertificate]] = {}
     accepted: dict[str, dict[str, None]] = {}
@@ -133,7 +144,8 @@ def refuse_rejected_certificates(
 def _is_accepted(trust: Trust, text: str) -> bool:
     """Return whether a member that trusts the CAs in a PEM string accepts certificates from the current CA.
 
-    The CA's intermediates count. If the string has no parsable CA, the result is true.
+    That is the case if a CA in the string is the current CA or an intermediate CA in ``trust``, or is the issuer of
+    either. If the string has no parsable CA, the result is true.
     """
     before = certificates.readable_certificates(text)
     if not before:
@@ -147,9 +159,10 @@ def _is_accepted(trust: Trust, text: str) -> bool:
 
 
 def _includes_all_cas(trust: Trust, text: str) -> bool:
-    """Return whether ``trust`` contains all CAs in a PEM string.
+    """Return whether ``trust`` contains all CAs in a PEM string, compared by their keys.
 
-    An empty string counts as included: it stands for a file that was too long to be read.
+    An empty string counts as included: it stands for a file that was too long to be read. The result is false for any
+    other string that cannot be parsed.
     """
     before, after = map(certificates.readable_certificates, (text, trust.text))
     if not before:

@@ -33,15 +33,9 @@ Backups and restores:
       [Choose another source](disaster.md#choose-the-backup) in `etcd_restore`: the path of a snapshot file, `restic`
       for the restic repository, or `survivors` for the data that remains on the members' disks.
 
-      If there are backups of other clusters with the same name, or if the run cannot determine which backups belong to
-      this cluster, the message lists the clusters with their IDs. Choose a cluster by its ID:
-      `etcd_restore=latest@2ae5f1c40c3ad4e5`.
-
-      A cluster that was created again under the same name has a new cluster ID. To restore a backup of the previous
-      cluster, give the previous ID in `etcd_restore=latest@ID`. While the new cluster is
-      [young](ownership.md#several-clusters-with-the-same-name), even its own backups need an explicit ID, because it
-      may be [an empty cluster](disaster.md#an-empty-cluster-was-started-on-the-new-machines) that was started by
-      mistake after a disaster.
+      The restore is also refused if [several clusters with this name](ownership.md#several-clusters-with-the-same-name)
+      have backups and the choice is ambiguous, for example because the cluster was recently created again. The message
+      lists the cluster IDs. Choose the cluster whose backup you want, as in `etcd_restore=latest@2ae5f1c40c3ad4e5`.
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
       remedy: >-
@@ -67,8 +61,8 @@ Backups and restores:
 
   quorum-present:
     page: |
-      `etcd_restore=survivors` recovers a cluster that has lost its quorum. This cluster has a quorum, so there is
-      nothing to recover. To repair its members, run `quorum.etcd.site`.
+      You ran a restore with `etcd_restore=survivors`, but the cluster has a quorum. That value is only for rebuilding a
+      whole cluster that has lost its quorum. To repair individual members, run `quorum.etcd.site`.
     reason: the cluster has a quorum, so there is no need to recover it from the data of surviving members
     remedy: Run quorum.etcd.site. To restore a snapshot instead, set etcd_restore to latest or to a file.
 
@@ -82,9 +76,9 @@ Backups and restores:
 
   no-healthy-member:
     page: |
-      Backups, usage reports, restores of individual keys, defragmentation and reboots need a healthy cluster. Run
-      `quorum.etcd.site` first, which starts the members. If the quorum is permanently lost,
-      [restore the cluster](disaster.md).
+      You started a backup, a usage report or a restore of individual keys while no voter is healthy, or a
+      defragmentation or a reboot while the cluster has no quorum. Run `quorum.etcd.site` to start the members, and then
+      repeat the refused playbook. If the quorum is permanently lost, [restore the cluster](disaster.md).
     backup:
       reason: no member is healthy, so no snapshot can be taken
       remedy: >-
@@ -106,8 +100,8 @@ Backups and restores:
 
   destroy-unconfirmed:
     page: |
-      `quorum.etcd.destroy` only destroys the clusters that you name explicitly. To confirm, add
-      `-e etcd_destroy=CLUSTER`.
+      You ran `quorum.etcd.destroy` without naming the cluster in `etcd_destroy`. To confirm that you want to destroy
+      the cluster, add `-e etcd_destroy=CLUSTER`, where `CLUSTER` is its `etcd_cluster_name`.
     reason: this would permanently shut down the cluster, and remove it from {hosts}
     remedy: If this is intended, add {option}.
 
@@ -281,8 +275,9 @@ Hosts:
 
   registry-missing:
     page: |
-      A bootstrap with discovery needs a discovery service. Include a host of the group `etcd_discovery` in the run, or
-      set `etcd_discovery_endpoints`.
+      A new cluster has `etcd_bootstrap: discovery`, but the run knows no
+      [discovery service](discovery.md#the-discovery-service) for it. Include a host of the group `etcd_discovery` in
+      the run, or set `etcd_discovery_endpoints` to the client URLs of an existing service.
     reason: "{subject}: etcd_discovery_endpoints is empty, so members cannot find each other"
     remedy: >-
       Add a host to the group etcd_discovery and include it in the run, or set etcd_discovery_endpoints to the client
@@ -296,9 +291,9 @@ Hosts:
       etcd role `root`. If you know that the cluster is down anyway, stop its servers with `quorum.etcd.stop`, so that
       the next run can start them again.
 
-      By default, a run connects to a member with that member's own certificate and `trusted-ca-file`. This fails if
-      another CA has signed the server certificate, or if the certificate is not valid for client authentication. In
-      these cases, [give the run other files to connect with](certificates.md#separate-cas-for-servers-and-clients).
+      The run also cannot query the servers if you use separate CAs for server and client certificates, or if the
+      members' certificates are not valid for client authentication. In these cases,
+      [give the run other files to connect with](certificates.md#separate-cas-for-servers-and-clients).
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -329,10 +324,8 @@ Hosts:
   clusters-mixed:
     page: |
       Hosts with the same `etcd_cluster_name` belong to different clusters. If that is intended, give each cluster its
-      own name. Otherwise this is a split brain, which can follow a [restore](disaster.md) during which some members
-      were unreachable. Choose the cluster to keep, and list all members of the other clusters in
-      `-e etcd_replace_members=NAME,…`. The run stops their servers, renames their data directories, and adds them to
-      the cluster that you keep.
+      own name. Otherwise, [resolve the split brain](disaster.md#split-brain-one-name-several-clusters): choose the
+      cluster to keep, and list all members of the other clusters in `-e etcd_replace_members=NAME,…`.
 
       Separate clusters can have the same cluster ID, for example if `etcdutl snapshot restore` was run without options
       on each host. The message then shows the revision of each cluster. A higher revision only means that a cluster has
@@ -383,9 +376,10 @@ Hosts:
 
   machine-runs-ansible:
     page: |
-      A run cannot reboot the Ansible controller, because that would end the run. Normally, the run reboots the other
-      machines and skips the controller. It is refused if the controller is the only machine to reboot, or if the member
-      on the controller is already stopped for a reboot. Reboot the controller yourself with the command in the message.
+      `quorum.etcd.reboot` would have to reboot the Ansible controller, which would end the run. Normally, the playbook
+      skips the controller and reboots the other machines. It refuses if the controller is the only machine to reboot,
+      or if the member on the controller is already stopped for a reboot. Reboot the controller yourself with the
+      command in the message.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
@@ -503,8 +497,8 @@ Data:
   data-copied:
     page: |
       Two hosts have the data of the same member, for example because one host was cloned from a disk image of the
-      other. Only one of the two may ever run. Name the host that has the copy in `-e etcd_replace_members=NAME`. The
-      run renames the copied data directory, and lets that host join as a new member.
+      other. Only one of the two may ever run. Name the host that has the copy in `-e etcd_replace_members=NAME`. That
+      host then joins as a new member.
     replaceable:
       reason: >-
         {other} and {subject} both have the data of member {member} ({member_id}): one is a copy, and only one may ever
@@ -538,8 +532,8 @@ Data:
 
   wal-dir-changed:
     page: |
-      The setting `wal-dir` of an existing member has changed, but the run cannot move the WAL there. The possible
-      causes are the same as for [`data-dir-changed`](#data-dir-changed).
+      The setting `wal-dir` of an existing member has changed, but the run cannot move the WAL there. The message gives
+      the cause, such as too little space or an unmounted file system. Fix the cause, or restore the previous value.
     reason: "the WAL of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set wal-dir in the etcd_settings of {subject} back to its previous value.
 
@@ -565,7 +559,8 @@ Adopting a cluster:
 
   not-root:
     page: |
-      Only root can read the settings of a running server. Add `--become`, or connect as root.
+      `quorum.etcd.adopt` has no root privileges on a host, so it cannot read the settings of the running etcd server.
+      Add `--become`, or connect as root.
     reason: "{subject} was read without root privileges, which are needed to see the settings of another user's server"
     remedy: Add --become, or connect as root.
 
@@ -614,9 +609,10 @@ Adopting a cluster:
 
   member-is-learner:
     page: |
-      A learner can only be adopted if it is a [standby member](datacenters.md) that this collection has set up. Promote
-      any other learner with `etcdctl member promote`, or remove it. Never promote a learner in a standby data center:
-      with voters in both data centers, the loss of either data center can stop all writes.
+      The cluster that you want to adopt has a learner, and that learner is not a [standby member](datacenters.md) that
+      this collection has set up. Promote the learner with `etcdctl member promote`, or remove it. Never promote a
+      learner in a standby data center: with voters in both data centers, the loss of either data center can stop all
+      writes.
     single:
       reason: member {subject} ({member_id}) is a learner, without a vote
       remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
@@ -630,8 +626,8 @@ Adopting a cluster:
 
   version-unsupported:
     page: |
-      The collection supports etcd 3.4 to 3.7. Upgrade an older cluster before you adopt it. A newer cluster needs a
-      newer version of the collection.
+      The cluster that you want to adopt runs a version of etcd outside the supported range, 3.4 to 3.7. Upgrade an
+      older cluster before you adopt it. A newer cluster needs a newer version of the collection.
     reason: "{subject} runs etcd {version}"
     remedy: >-
       The collection supports releases of {lines}. Upgrade an older etcd first. For a newer etcd, upgrade the
@@ -728,13 +724,16 @@ Members that join, move or leave:
 
   last-voter:
     page: |
-      The only voter cannot be removed. Add other members first. To remove the whole cluster, use `quorum.etcd.destroy`.
+      The run would remove or replace the cluster's only voter, and the cluster would be lost. Add other members first.
+      To remove the whole cluster, use `quorum.etcd.destroy`.
     reason: "{subject} cannot {word}: it is the only voter, and the cluster would be lost"
     remedy: Add other members first. To remove the whole cluster, use quorum.etcd.destroy.
 
   members-down:
     page: |
-      etcd does not add a member while too many voters are down. Start, replace or remove the members that are down.
+      A host would join as a voter, but the healthy voters are too few to form a quorum of the enlarged cluster, so etcd
+      would reject the new member. Start the voters that are down, or name them in `etcd_replace_members` or
+      `etcd_remove_members`.
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
     remedy: Start them first, or name them in etcd_replace_members or etcd_remove_members.
@@ -750,20 +749,21 @@ Members that join, move or leave:
 
   learner-limit-unknown:
     page: |
-      [Standby members](datacenters.md) join as learners, so every existing member must be configured to allow more than
-      one learner. A member with etcd's default limit of one would silently omit the other learners from its member
-      list. The run could not reach some members, so it does not know their limit. Make their hosts available, and run
+      A [standby member](datacenters.md) would join, but the run cannot reach some existing members to check how many
+      learners they allow. Standby members are learners, and a member with etcd's default limit of one learner would
+      silently omit the other learners from its member list. Make the hosts of the existing members available, and run
       again.
     reason: "{subject} cannot join as a standby yet: {members} could not be observed, and may allow only one learner"
     remedy: Make its host available, so that the member can restart with a higher limit, and run again.
 
   datacenter-not-ready:
     page: |
-      A switchover needs a cluster with a quorum, and all members of the standby data center must be available, healthy
-      and up to date. Run `quorum.etcd.site`, and then repeat the switchover. If the primary data center is lost, use
-      `quorum.etcd.failover` instead.
+      You started a switchover while the cluster has no quorum, or while a member of the standby data center is
+      unavailable, unhealthy or lagging behind. Run `quorum.etcd.site`, and then repeat the switchover. If the primary
+      data center is lost, use `quorum.etcd.failover` instead.
 
-      Releases of etcd 3.6 before 3.6.4 may fail to restart after a switchover. Upgrade them first.
+      A switchover is also refused if members run a release of etcd 3.6 before 3.6.4, because these releases may fail to
+      restart afterwards. Upgrade the members first.
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then repeat the switchover.
@@ -780,9 +780,9 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      When a lost data center returns after a failover, its members contact the other members at the addresses that they
-      remember, learn of the failover, and stop. This run would remove or move the last member that is still at such an
-      address. The lost members would then serve clients again when they return, which is a split brain.
+      The members of a data center that was lost in a failover have not rejoined, and this run would remove or move the
+      last member whose address they know. When the lost members return, they must reach such a member to learn of the
+      failover and stop. Otherwise, they would serve clients again, which is a split brain.
       [Let the lost members rejoin](datacenters.md#when-the-lost-data-center-returns) first. If they are permanently
       gone, erase their data and list them in `etcd_remove_members`.
     reason: >-
@@ -794,10 +794,10 @@ Members that join, move or leave:
 
   datacenter-not-lost:
     page: |
-      `quorum.etcd.failover` is only for a cluster whose primary data center is lost. While the cluster has a quorum,
-      use `quorum.etcd.switchover`, which loses no writes. If only the link between the two data centers is broken,
-      first stop the members of the primary data center. The failover then keeps all of their writes, provided that
-      Ansible can reach their hosts.
+      You ran `quorum.etcd.failover`, but the cluster still has a quorum, so its primary data center is not lost. Use
+      `quorum.etcd.switchover`, which loses no writes. If only the link between the two data centers is broken,
+      [stop the primary's members first](datacenters.md#failover-after-the-primary-data-center-is-lost), and then fail
+      over.
 
       A failover is also refused if `--limit` or `serial` excludes hosts, because these hosts may still serve clients.
     quorum:
@@ -858,9 +858,8 @@ Members that join, move or leave:
 
   authority-replaced:
     page: |
-      A CA file was replaced, so the members would reject each other's certificates until all of them have restarted. To
-      [rotate the CA](certificates.md#rotate-your-own-ca), first install a file with both the old and the
-      new CA, then the new certificates, and then the new CA alone. Run the playbook after each step.
+      A CA file was replaced, so the members would reject each other's certificates until all of them have restarted.
+      Restore the previous files, and [rotate the CA in three steps](certificates.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
@@ -895,8 +894,9 @@ Members that join, move or leave:
 Versions:
   minor-version-skipped:
     page: |
-      etcd can only change by one minor version at a time. Set `etcd_version` to a release of the next minor version,
-      and repeat until you reach the target.
+      `etcd_version` is more than one minor version away from the cluster's version, and etcd can only change by one
+      minor version at a time. Set `etcd_version` to a release of the next minor version, and repeat until you reach the
+      target.
 
       With the default `etcd_install: release`, one run of `quorum.etcd.site` upgrades through all intermediate versions
       by itself. You therefore see this refusal for downgrades, for restores, and with `etcd_install: package` or
@@ -914,8 +914,8 @@ Versions:
 
   member-not-upgraded:
     page: |
-      An [upgrade over several minor versions](upgrades.md#over-several-minor-versions) needs all members, but a member
-      is unreachable, excluded from the run, missing from the inventory, or stopped for a reboot. Make the member
+      A member is unreachable, excluded from the run, missing from the inventory or stopped for a reboot, and an
+      [upgrade over several minor versions](upgrades.md#over-several-minor-versions) needs all members. Make the member
       available, and run for all hosts at once: omit `--limit`, and remove `serial` from the play. If the member is
       permanently gone, remove it.
     reason: "{subject} would not be upgraded, because {reason}, and would block the second step of the upgrade"
@@ -925,10 +925,10 @@ Versions:
 
   release-too-old:
     page: |
-      An upgrade to 3.6 must start from 3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run normally
-      upgrades to such a release first by itself. It cannot do so if `etcd_upgrade_through` names an older release, or
-      with `etcd_install: package` or `existing`. Correct `etcd_upgrade_through`, or upgrade to the required release in
-      a separate run.
+      A member's patch release is too old for an upgrade to the next minor version. An upgrade to 3.6 must start from
+      3.5.26 or newer, and an upgrade to 3.7 from 3.6.11 or newer. A run installs such a release first by itself, except
+      if `etcd_upgrade_through` names an older release, or with `etcd_install: package` or `existing`. Correct
+      `etcd_upgrade_through`, or upgrade to the required release in a separate run.
     reason: "{subject}: an upgrade to {new} must start from {floor} or newer, not from {before}"
     remedy: First upgrade to {floor} or a newer release of {old}, with etcd_upgrade_through or etcd_version.
 
@@ -944,8 +944,9 @@ Versions:
 
   downgrade-not-supported:
     page: |
-      Releases before 3.4.32 do not start with the data of 3.5. Choose a newer release of 3.4, keep the current version,
-      or restore a snapshot that was taken with the older version.
+      The run would downgrade the cluster from 3.5 to a release before 3.4.32, which does not start with the data of
+      3.5. Set `etcd_version` to 3.4.32 or a newer release of 3.4, keep the current version, or restore a snapshot that
+      was taken with the older version.
     reason: "{subject}: {after} is older than the running {old}, and etcd can only be downgraded to {oldest} or newer"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
@@ -953,21 +954,23 @@ Versions:
 
   downgrade-needs-quorum:
     page: |
-      A downgrade needs a quorum. Start the cluster with its current version first.
+      `etcd_version` asks for a downgrade, but the cluster has no quorum, which etcd needs to lower the cluster version.
+      Set `etcd_version` back to the current version, and run `quorum.etcd.site` to start the cluster. Then downgrade.
     reason: "{subject}: {after} is older than the running {old}, and a downgrade needs a cluster with quorum"
     remedy: "Start the cluster with its current version first: set etcd_version to a release of {old}."
 
   downgrade-needs-member:
     page: |
-      A downgrade needs all members, but a member is down. Start that member with its current version first.
+      `etcd_version` asks for a downgrade, but a member is down, and etcd lowers the cluster version only while all
+      members are running. Start that member with its current version, and then downgrade.
     reason: "{subject} is down, and must run {old} before it can be downgraded to {new}"
     remedy: Start {service} on that host, or set its etcd_version to a release of {old} first.
 
   snapshot-needs-quorum:
     page: |
-      The new version cannot read some WAL entries that older versions have written. A raft snapshot must replace these
-      entries before the upgrade, and taking that snapshot needs a quorum. Start the cluster with its current version
-      first.
+      The cluster has no quorum, and the run would upgrade a member whose WAL has entries that the new version cannot
+      read. A raft snapshot must replace these entries first, and taking that snapshot needs a quorum. Set
+      `etcd_version` back to the current version, and run `quorum.etcd.site` to start the cluster. Then upgrade.
     reason: >-
       {subject}: {new} cannot read the older WAL entries in {path} (up to index {index}), and {old} can only take the
       raft snapshot that replaces them while the cluster has quorum
@@ -987,16 +990,16 @@ Versions:
 
   log-not-checked:
     page: |
-      Before an upgrade to 3.6 or newer, the module `quorum.etcd.server_info` must search each member's WAL for entries
-      that the new version cannot read. The result of that search is missing. If you call the module yourself, set its
-      option `version` to the new version.
+      The run would upgrade a member to 3.6 or newer, but the member's WAL was not searched for entries that the new
+      version cannot read. The module `quorum.etcd.server_info` does that search. If you call the module yourself, set
+      its option `version` to the new version.
     reason: "{subject}: the WAL in {path} was not checked for compatibility with {new}"
     remedy: Pass the desired version to the module quorum.etcd.server_info.
 
   v2-data-left:
     page: |
-      etcd 3.6 does not start if the data contains keys or write requests of the v2 API.
-      [Migrate and delete the v2 data](upgrades.md#data-of-the-v2-api) first.
+      The run would upgrade a member to etcd 3.6, but the member's data contains keys or write requests of the v2 API,
+      with which 3.6 does not start. [Migrate and delete the v2 data](upgrades.md#data-of-the-v2-api) first.
     keys:
       reason: "{subject}: {path} contains keys made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
@@ -1013,16 +1016,16 @@ Versions:
 
   v2-api-enabled:
     page: |
-      A member still runs with `enable-v2`, and v2 requests would crash the members that already run the new version.
-      First set `enable-v2: false` in `etcd_settings`, and run `quorum.etcd.site` with `etcd_version` still at 3.5. Then
-      upgrade in a second run.
+      The run would upgrade the cluster from 3.5 while a member still runs with `enable-v2`, and v2 requests would crash
+      the members that already run the new version. First set `enable-v2: false` in `etcd_settings`, and run
+      `quorum.etcd.site` with `etcd_version` still at 3.5. Then upgrade in a second run.
     reason: "{subject} runs with enable-v2, and v2 requests crash members that run {new}"
     remedy: First set etcd_version to {before}, take enable-v2 out of etcd_settings, and run. Then upgrade.
 
   upgrade-with-authentication:
     page: |
-      etcd does not support an upgrade from 3.4 to 3.5, or a downgrade from 3.5 to 3.4, while authentication is enabled.
-      Restore the previous `etcd_version`, and
+      The run would upgrade from 3.4 to 3.5, or downgrade from 3.5 to 3.4, while authentication is enabled. etcd does
+      not support that. Restore the previous `etcd_version`, and
       [disable authentication for the version change](authentication.md#upgrade-from-etcd-34-with-authentication).
     reason: "{subject}: etcd does not support a change from {before} to {after} with authentication enabled"
     remedy: >-
@@ -1040,9 +1043,8 @@ TLS:
       client certificates (mTLS). First give each application a certificate. Then run once with
       `-e etcd_allow_downtime=true` to confirm the change, because the run cannot see which clients have a certificate.
 
-      The [adoption of a member in a container](takeover.md#members-in-containers) is refused while other containers
-      connect to the name or address of that container, because the adoption replaces the container with a systemd
-      service. Publish the client port at an address of the host, and change these containers to that address first.
+      An adoption is refused while other containers connect to the name or address of the member's container, which the
+      adoption stops. First [point these containers to an address of the host](takeover.md#members-in-containers).
     mode:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
@@ -1109,7 +1111,8 @@ TLS:
 
   authority-changed:
     page: |
-      The files in `etcd_tls_dir` changed during the run. Run again.
+      The CA files in `etcd_tls_dir` on the controller changed after the run had computed its plan. Run the playbook
+      again, so that it plans with the current files.
     reason: the certificate authorities in {subject} have changed since the plan was made
     remedy: Run again.
 

@@ -32,10 +32,11 @@ class Verdict:
 
 
 def listed_members(observed: t.Iterable[ObservedHost], *, with_quorum: bool = False) -> tuple[Member, ...]:
-    """Return the union of the member lists that the hosts' servers report.
+    """Return the union of the member lists that the hosts' servers report, with one entry per member ID.
 
-    The list of a server without quorum may be outdated, so it only contributes members that no other list has. With
-    ``with_quorum``, such lists are ignored.
+    The list of a server without quorum (``last_known``) may be outdated, so it only contributes members that no list of
+    a server with quorum has. With ``with_quorum``, such lists are ignored. Among lists of the same kind, the entry of
+    the last host wins.
     """
     endpoints = [host.local for host in observed if host.local is not None]
     lists = [() if with_quorum else endpoint.last_known or () for endpoint in endpoints]
@@ -74,19 +75,24 @@ def gate(
 ) -> Verdict:
     """Decide whether a member may be stopped now, which requires that the cluster keeps its quorum without it.
 
-    Learners and unlisted members pass. The only voter of a cluster passes with ``downtime``.
+    The first rule that applies decides:
+
+    1. With ``everyone``, the member fails if any other voter is unhealthy, even with ``allow_downtime``.
+    2. An unlisted member or a learner passes.
+    3. The member passes if the other healthy voters are a majority of all voters, and satisfy ``reachable``.
+    4. The member passes if no voter is healthy, including the member itself. If another voter is healthy, the cluster
+       has a quorum, which may depend on this member even though it does not answer clients.
+    5. The only voter of a cluster passes with ``downtime``.
+    6. The member passes with ``downtime`` if ``allow_downtime`` is true, and fails otherwise.
 
     :param members: the linearizable member list.
     :param healthy: the IDs of the healthy members. This member's own ID is ignored.
-    :param self_healthy: whether this member is healthy. An unhealthy member passes if no other voter is healthy either.
-        If another voter is healthy, the cluster has a quorum, which may depend on this member even though it does not
-        answer clients.
+    :param self_healthy: whether this member is healthy.
     :param reachable: the IDs of the members that accept connections at a peer URL, if known. At least one of the other
         healthy voters must be among them: two voters that can only reach this member are healthy now, but lose their
         quorum without it.
-    :param allow_downtime: pass with ``downtime`` even if the cluster loses its quorum without the member.
-    :param everyone: require all other voters to be healthy, because this member may be down for a long time. Learners
-        are not required: they may be standby members in another data center, which only their own hosts can query.
+    :param everyone: for a member that may be down for a long time. Learners need not be healthy: they may be standby
+        members in another data center, which only their own hosts can query.
     """
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
@@ -120,7 +126,7 @@ def gate(
 def tolerates_restart(members: t.Sequence[Member], member_id: str) -> bool:  # pylint: disable=redefined-outer-name
     """Return whether the cluster would keep its quorum without this member if all other members were healthy.
 
-    If not, waiting at the quorum gate is pointless.
+    This is false only for a voter in a cluster of one or two voters. Waiting at the quorum gate is then pointless.
     """
     everyone = frozenset(member.id for member in members)
     verdict = gate(members, everyone, member_id, self_healthy=True)
@@ -135,8 +141,9 @@ def initial_cluster(members: t.Iterable[tuple[str, t.Sequence[str]]]) -> str:
 def initial_cluster_for_join(members: t.Sequence[Member], new: str, name: str) -> str:
     """Return ``ETCD_INITIAL_CLUSTER`` for the first start of the member with the ID ``new`` and the name ``name``.
 
-    etcd compares only the URLs of the other members, but treats two entries with the same name as one member. Other
-    members whose names are not unique are therefore listed under their IDs.
+    The value has the peer URLs of all ``members``. The new member is listed under ``name``, and the other members under
+    their labels. etcd compares only the URLs of the other members, but treats two entries with the same name as one
+    member. Other members whose labels are not unique are therefore listed under their IDs.
     """
     names = [(name if member.id == new else "") or member.label for member in members]
     return initial_cluster(
@@ -146,7 +153,7 @@ def initial_cluster_for_join(members: t.Sequence[Member], new: str, name: str) -
 
 
 def parse_initial_cluster(text: str) -> dict[str, tuple[str, ...]]:
-    """Parse ``ETCD_INITIAL_CLUSTER`` into names and their peer URLs."""
+    """Parse ``ETCD_INITIAL_CLUSTER`` into names and their peer URLs, ignoring items without ``=``."""
     members: dict[str, tuple[str, ...]] = {}
     for item in text.split(","):
         name, equals, url = item.partition("=")

@@ -48,9 +48,13 @@ def next_change(
 ) -> VoteChange | None:
     """Return the next step of a switchover, or ``None`` if the switchover is complete.
 
-    First the ``coming`` learners are promoted, then the ``leaving`` followers are removed. If the leader is leaving, it
-    transfers the leadership and is removed last, when the new voters have a majority. ``leader``, ``coming`` and
-    ``leaving`` are member IDs, and members are handled in the given order.
+    ``leader``, ``coming`` and ``leaving`` are member IDs. IDs that are not in ``members`` are ignored. The first step
+    that applies is returned:
+
+    1. ``promote`` the first coming member that is a learner.
+    2. ``remove`` the first leaving member that is not the leader.
+    3. If the leader is leaving, let the first coming member ``lead``. A later step then removes the previous leader,
+       when the new voters have a majority.
     """
     listed = {member.id: member for member in members}
     staying, going = ([listed[one] for one in side if one in listed] for side in (coming, leaving))
@@ -78,10 +82,13 @@ class Switchover:
     def run(self, *, timeout: float, dry: bool = False) -> list[str]:
         """Perform the switchover under the cluster lock, and return descriptions of the changes in order.
 
-        ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
-        ``dry``, change nothing, and return only the first change.
+        Wait until the switchover can start, promote the coming learners, remove the leaving members, and transfer the
+        leadership before a leaving leader is removed. A change that etcd rejects or does not answer is retried, and
+        counts as done once the member list and the leader show it. If a leadership transfer fails, the next coming
+        member is tried.
 
-        Temporary failures are retried. If a leadership transfer fails, the next coming member is tried.
+        ``timeout`` is in seconds, and applies once to the wait before the first change and once to all changes. With
+        ``dry``, neither wait nor change anything, and return only the first change.
 
         :raises Refused: the switchover cannot start, or has not finished in time. Completed changes are kept.
         """
@@ -114,13 +121,21 @@ class Switchover:
                     self.coming = (*self.coming[1:], self.coming[0])  # try another member as the new leader
 
     def _begin(self, timeout: float, *, dry: bool) -> tuple[tuple[Member, ...], str, dict[str, Client]]:
-        """Wait until the switchover can start, and acquire the cluster lock. With ``dry``, only check once.
+        """Wait until the switchover can start, and acquire the cluster lock.
 
-        The switchover needs a leader, no alarms, and coming members that are healthy and have caught up. The call then
-        pauses for ``MIN_CONNECTED_SECONDS`` and checks again. If the leaving members have already lost their majority,
-        only a leader is needed. Return the member list, the leader's ID, and a client for each member by ID.
+        Return the member list, the leader's ID, and a client for each member with a known endpoint, by ID. The
+        conditions are:
 
-        :raises Refused: an obstacle remains after ``timeout`` seconds.
+        * At least one coming member is named, the cluster has a leader, and the member list is linearizable.
+        * There is no alarm, and all coming members are listed, healthy and caught up. This is not required if at most
+          half of the voters are leaving and a coming member already votes, so that an interrupted switchover can
+          finish.
+        * No other run holds the cluster lock.
+
+        If more than half of the voters are leaving, pause once for ``MIN_CONNECTED_SECONDS`` and check again before
+        taking the lock. With ``dry``, check only once, without the pause and the lock.
+
+        :raises Refused: a condition is still not met after ``timeout`` seconds, or at once with ``dry``.
         """
         waiting = Waiting("a cluster that can switch over", time.monotonic(), timeout)
         is_settled = False

@@ -69,10 +69,13 @@ class VersionChange:
     def prepare_downgrade(self, line: str) -> list[str]:
         """Enable the downgrade to the minor version ``line``, and wait until every member has converted its data.
 
-        Return descriptions of the actions taken. Other runs may prepare the same downgrade concurrently.
+        The cluster is ready when its version is at most ``line``, and no endpoint reports a newer storage version. The
+        downgrade is enabled only while a member is healthy, the cluster version is not yet lowered, and no downgrade is
+        in progress: other runs may prepare the same downgrade concurrently. Return a list that describes the action if
+        this call has enabled the downgrade, otherwise ``[]``.
 
         :raises Refused: etcd rejects the downgrade, or the cluster is not ready after ``limit`` seconds. After a
-            timeout, a downgrade that this call has enabled is cancelled.
+            timeout, try to cancel a downgrade that this call has enabled.
         """
         target = Version.parse(f"{line}.0")
         waiting = Waiting("the cluster version", self.clock.monotonic(), self.limit)
@@ -138,7 +141,11 @@ class VersionChange:
         return ["cancel the downgrade"]
 
     def _enable(self, healthy: t.Sequence[Client], line: str, done: list[str]) -> str:
-        """Try to enable the downgrade, and record a success in ``done``. Return why the cluster is not ready yet.
+        """Validate and enable the downgrade to ``line``, and return why the cluster is not ready yet.
+
+        After a success, a description is appended to ``done`` if that list is empty, and the reason is that the
+        downgrade was just enabled. If another downgrade is in progress or no member is available, the reason is the
+        error message.
 
         :raises Refused: etcd rejects the downgrade, for a reason other than a downgrade in progress.
         """

@@ -80,7 +80,7 @@ def bracketed(host: str) -> str:
 
 
 def is_loopback(host: str) -> bool:
-    """Return whether a name or address always refers to the local machine."""
+    """Return whether ``host`` is a loopback address, or a name such as ``localhost``. Nothing is resolved."""
     ip = parse_ip(host)
     if ip is None:
         return _LOOPBACK.fullmatch(host.lower().rstrip(".")) is not None
@@ -111,7 +111,9 @@ def unreachable_reason(host: str, *, alone: bool = False) -> str:
 def addresses_overlap(host: str, another: str) -> bool:
     """Return whether two listen addresses overlap, so that two servers cannot use the same port on them.
 
-    Addresses overlap if they are equal, or if a wildcard address such as ``0.0.0.0`` includes the other address.
+    Names such as ``localhost`` count as ``127.0.0.1``. Any other host name overlaps only with the same string, not even
+    with a wildcard address. IP addresses overlap if they are equal, or if one is a wildcard address that includes the
+    other: ``0.0.0.0`` includes all IPv4 addresses, and ``::`` includes all addresses.
     """
     first, second = (
         parse_ip("127.0.0.1" if parse_ip(address) is None and is_loopback(address) else address)

@@ -41,9 +41,14 @@ class Identity:
     def is_same(self, other: Identity) -> bool | None:
         """Return whether both identities describe the same cluster, or ``None`` if that is unknown.
 
-        If both have IDs, the IDs decide. IDs are missing before the first start and after all data was lost. In that
-        case, a common peer address means the same cluster. If only member names match, the result is unknown, because
-        new machines may have other addresses. The result is also unknown if there is nothing to compare.
+        The first rule that applies decides:
+
+        1. If both have IDs, return whether they share an ID. IDs are missing before the first start and after all data
+           was lost.
+        2. If they share a peer address, return true.
+        3. If they share a member name, return ``None``, because new machines may have other addresses.
+        4. If both have addresses or both have member names, return false. Otherwise there is nothing to compare, so
+           return ``None``.
         """
         if self.ids and other.ids:
             return not set(self.ids).isdisjoint(other.ids)
@@ -74,7 +79,7 @@ def matching_identities(cluster: Identity, kept: t.Iterable[Identity]) -> list[I
 
 
 def _merge(parts: t.Sequence[Identity]) -> Identity:
-    """Merge several identities of one cluster, some of which may have IDs from before a restore."""
+    """Return an identity with the IDs, addresses and member names of all ``parts``, in order and without duplicates."""
     fields = (field.name for field in dataclasses.fields(Identity))
     return Identity(
         *(tuple(dict.fromkeys(value for part in parts for value in getattr(part, name))) for name in fields)

@@ -46,11 +46,14 @@ def is_successor(cluster_id: str, other_id: str) -> bool:
 def choose_token(
     prefix: str, peer_urls: t.Iterable[t.Iterable[str]], after_id: str, *, is_fenced: bool, is_first_failover: bool
 ) -> str:
-    """Return a token that gives a restored cluster an ID that follows ``after_id``.
+    """Search for a token ``PREFIX-NUMBER`` that gives a restored cluster an ID shortly after ``after_id``.
+
+    The new ID is in the first range of ``STEP`` IDs after ``after_id`` with ``is_first_failover``, and otherwise in the
+    second range. An empty ``after_id`` counts as 0, and IDs wrap around at 2**64.
 
     :param peer_urls: the peer URLs of each member.
-    :param is_fenced: whether the members check the ID of other clusters. If not, any greater ID will do, which is
-        quicker to find.
+    :param is_fenced: whether the members check the ID of other clusters. If not, each range grows to a fixed share of
+        all greater IDs, in which a token is quicker to find.
     :param is_first_failover: whether standby members take over. Their ID is lower than the ID from any other kind of
         restore. If the lost data center is restored while it cannot see them, that later restore therefore wins.
     """

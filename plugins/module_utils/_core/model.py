@@ -418,7 +418,10 @@ class ObservedEndpoint:
 
     @property
     def may_be_healthy(self) -> bool:
-        """Whether the endpoint is healthy, or a certificate problem has prevented the health check."""
+        """Whether the endpoint is healthy, or a certificate problem has prevented the health check.
+
+        A certificate problem means that access was ``denied`` before the endpoint reported its ``versions``.
+        """
         return self.healthy or (self.denied and self.versions is None)
 
 
@@ -540,7 +543,11 @@ class ObservedHost:
 
     @property
     def unused(self) -> bool:
-        """Whether only a distribution package has started etcd here, and no client has written to it."""
+        """Whether only a distribution package has started etcd here, and no client has written to it.
+
+        The data must be marked ``unused``, but not as ``held`` open by a process. The host must have no ``etcd.env``,
+        ``bootstrap.env`` or unfinished update.
+        """
         ours = self.files.environment is not None or self.files.bootstrap is not None or self.files.previous
         return self.data.unused and not self.data.held and not ours
 
@@ -556,7 +563,7 @@ class ObservedHost:
 
     @property
     def db_size(self) -> int:
-        """The size of the database file in bytes, or 0 if there is no data."""
+        """The database size in bytes from the server's status, or else from the data directory (0 without data)."""
         status = self.local.status if self.local is not None else None
         return status.db_size if status is not None else self.data.size
 

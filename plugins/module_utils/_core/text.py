@@ -18,7 +18,10 @@ _PLAIN = re.compile(r"[\w@%+:./-]+\Z")  # values that need no quotes for a shell
 
 
 def aligned(lines: t.Sequence[t.Sequence[str]]) -> list[str]:
-    """Format rows as the indented lines of a table, with each column as wide as its longest cell."""
+    """Format rows as the indented lines of a table, with each column as wide as its longest cell.
+
+    Unprintable characters are escaped, and widths are measured in terminal columns.
+    """
     cells = [[printable(cell) for cell in line] for line in lines]
     widths = [max(map(_width, column)) for column in zip(*cells)]
     return [
@@ -54,7 +57,11 @@ def literal(text: str) -> str:
 
 
 def variable_option(name: str, value: str | t.Sequence[str]) -> str:
-    """Return the ``-e`` option that passes a string or list to a playbook, quoted for a shell if necessary."""
+    """Return the ``-e`` option that passes a string or list to a playbook.
+
+    If all strings consist of characters that need no quoting, the option is ``-e name=a,b``. Otherwise it is the
+    shell-quoted YAML mapping ``{name: value}``.
+    """
     texts = [value] if isinstance(value, str) else value
     if all(map(_PLAIN.match, texts)):
         return f"-e {name}={','.join(texts)}"

@@ -113,7 +113,8 @@ class Database:
     def _applied(self) -> tuple[int, int]:
         """Read the applied raft index and the revision of the last write, without converting parse errors.
 
-        The revision is the revision of the last stored key, or of the last scheduled compaction if that is higher.
+        The revision is the revision of the last stored key, or of the last scheduled compaction if that is higher. A
+        missing value counts as 0.
         """
         meta = {entry.key: entry.value for entry in self.entries(b"meta")}
         # If the last write deleted a key, a compaction may have removed its tombstone.

@@ -103,9 +103,13 @@ def failed_to_publish(log: t.Iterable[str]) -> bool:
 def stuck_term(data: ObservedData) -> int:
     """Return the raft term that a server has learned from other members without storing any entry of it, or else 0.
 
-    Every leader begins its term with an entry. A server that ``failed_to_publish`` has had enough time to receive that
-    entry, or the beginning of a snapshot. The result is 0 for a new member, which has no entries that could contradict
-    the leader. It is also 0 if a snapshot is arriving, the server voted for itself, or the WAL cannot be read.
+    This is the term of the last raft hard state in the newest WAL file, if it is higher than the term of the last
+    entry. Every leader begins its term with an entry, and a server that ``failed_to_publish`` has had enough time to
+    receive that entry, or the beginning of a snapshot.
+
+    The result is 0 for a server without data or entries, such as a new member, because nothing in its WAL could
+    contradict the leader. It is also 0 if a snapshot is arriving, the server voted for itself, or the WAL cannot be
+    read.
     """
     if not data.initialised or received_size(data.path):
         return 0
@@ -118,7 +122,10 @@ def stuck_term(data: ObservedData) -> int:
 
 
 def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
-    """Return whether a healthy member in ``others`` is in the raft ``term`` in which a server is stuck (0: none)."""
+    """Return whether a healthy endpoint in ``others`` reports the raft term ``term``.
+
+    ``term`` is the result of ``stuck_term``, so 0 always returns false.
+    """
     return bool(term) and any(other.healthy and other.status and other.status.raft_term == term for other in others)
 
 

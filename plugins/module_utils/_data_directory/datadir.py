@@ -76,6 +76,8 @@ def read_v2_store(snapshot: str) -> Node:
 def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
     """Return the peer URLs of all members by member ID, from a raft snapshot and the membership changes after it.
 
+    Removed members are omitted. A raft snapshot or a change whose content is invalid is ignored.
+
     :param snapshot: the path of the raft snapshot, or an empty string if there is none.
     :param wal: the WAL directory.
     :param begin: the raft index of the raft snapshot.
@@ -95,14 +97,13 @@ def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]
 
 
 def forgotten_promotion(path: str, wal: str, begin: int) -> int:
-    """Return the raft index of the last learner promotion that is in the WAL but not in the database, or else 0.
+    """Return the raft index of the last promotion in the WAL whose member the database lists as a learner, or else 0.
 
-    Only WAL entries after the index ``begin`` count. ``path`` is the data directory.
+    Only WAL entries after the index ``begin`` count. ``path`` is the data directory. If the database cannot be read,
+    all promotions count.
 
     etcd 3.5.1 to 3.5.19 did not write promotions to the database. etcd 3.6 reads the members from the database, and
     corrects them only from a raft snapshot.
-
-    If the database cannot be read, all promotions count as missing from it.
     """
     promotions = {
         member_id: index
@@ -341,10 +342,15 @@ def mark_restored(path: str, former_ids: t.Iterable[str], *more: object) -> None
 
 
 def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] = ()) -> tuple[str, ...]:
-    """Return the previous IDs of a restored cluster, read from the data that the restore moved aside.
+    """Return the previous IDs of a restored cluster, newest first, read from the data that the restore moved aside.
 
-    Early releases did not write these IDs into the restore note. The result is empty if ``restored_at`` is 0, or if no
-    such data can be read. ``visited`` are the directories that belong to later restores.
+    Early releases did not write these IDs into the restore note. The data is the first readable ``.aside-TIMESTAMP``
+    directory, next to ``path`` or else inside it, whose timestamp is not before ``restored_at``. The result is the
+    cluster ID of that data, followed by the IDs in its own restore note. If that note has no IDs, the search is
+    repeated for the time in the note.
+
+    The result is empty if ``restored_at`` is 0, if no such data can be read, or if the search reaches a directory in
+    ``visited``, which belongs to a later restore.
     """
     since = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(restored_at))
     for prefix in (f"{path.rstrip('/')}{_ASIDE}", os.path.join(path, _ASIDE)) if restored_at else ():
@@ -361,7 +367,12 @@ def _previous_cluster_ids(path: str, restored_at: int, visited: tuple[str, ...] 
 
 
 def _classify_directory(path: str, wal: str) -> str:
-    """Classify a data directory as ``initialised`` (it has a WAL file), ``absent``, ``empty`` or ``incomplete``."""
+    """Return the state of the data directory ``path``, whose WAL directory is ``wal``.
+
+    The state is ``initialised`` if ``wal`` has a WAL file, even if ``path`` is missing. Otherwise it is ``absent`` if
+    ``path`` does not exist, ``empty`` for a directory with at most ``lost+found`` and ``.aside-*`` entries, and
+    ``incomplete`` for anything else.
+    """
     # etcd uses the same criterion.
     if any(name.endswith(".wal") for name in list_directory_strict(wal)):
         return "initialised"
@@ -382,8 +393,8 @@ def _list_content(path: str) -> list[str]:
 def delete(path: str) -> None:
     """Delete a directory with its content, if the directory exists.
 
-    If ``path`` is a mount point or a symbolic link, only the content is deleted, and data that was moved aside into it
-    stays.
+    If ``path`` is a mount point or a symbolic link, only the content is deleted, except for ``lost+found`` and data
+    that was moved aside or staged there.
 
     :raises DataError: the directory cannot be deleted.
     """
@@ -453,7 +464,10 @@ def _with_v2_requests(data: ObservedData, snapshot: str, begin: int) -> Observed
 
 
 def _has_client_requests(wal: str) -> bool:
-    """Return whether the cluster was ever used: the WAL has more entries than a new single member writes by itself."""
+    """Return whether the WAL has a request that etcd does not write by itself, or more than one membership change.
+
+    The first membership change adds the member itself.
+    """
     changes = 0
     for entry in map(fields, entries(segments(wal))):
         if number(entry.get(1)):
@@ -466,7 +480,9 @@ def _has_client_requests(wal: str) -> bool:
 def _is_internal_request(request: Fields) -> bool:
     """Return whether etcd writes such a request by itself, for example to publish a member or the cluster version.
 
-    Reads of the v2 API count too, because the health checks of etcd 3.4 write them to the WAL.
+    A v2 request is internal if it sets a member's attributes or the cluster version, or if it is a read: the health
+    checks of etcd 3.4 write reads to the WAL. A v3 request is internal if it has only ``_INTERNAL_FIELDS``, and any v2
+    request that it wraps is internal too. An empty request is internal.
     """
     inner = message(request, 2)
     if inner in _V2_READS:
@@ -492,6 +508,8 @@ def _v2_entries(wal: str, begin: int) -> t.Iterator[tuple[int, Fields]]:
 
 def _has_v2_keys(path: str) -> bool:
     """Return whether a raft snapshot file contains v2 keys, by the same rules as etcd's ``IsMetaStoreOnly``.
+
+    Hidden nodes, etcd's internal tree and the empty directories of the authentication tree do not count.
 
     :raises DataError: the file is not a valid raft snapshot.
     """

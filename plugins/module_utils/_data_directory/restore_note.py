@@ -35,10 +35,11 @@ class RestoreNote(t.NamedTuple):
 
 
 def read_restore_note(data_dir: str) -> RestoreNote:
-    """Read the restore note in a data directory. Return an empty note if the file is missing or not valid.
+    """Read the restore note in a data directory. Return an empty note if the file is unreadable or not valid.
 
-    The content is validated because the service user can write the note, and its IDs become part of file names and of
-    restic tags.
+    The file has the time of the restore, one previous cluster ID per line, and optionally a JSON list with the other
+    fields. IDs with characters other than letters, digits and underscores are dropped, because the service user can
+    write the note, and its IDs become part of file names and of restic tags.
     """
     with contextlib.suppress(OSError, ValueError, TypeError, RecursionError):
         moment, *ids = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()

@@ -140,7 +140,9 @@ def commit_all_entries(wal: str) -> int:
 def _find_valid_end(path: str) -> tuple[int, int, Fields]:
     """Return the offset at which the valid records of a WAL file end, the checksum there, and the last raft hard state.
 
-    Only the last part of the file can be incomplete, so checksums are only verified there.
+    The valid records end before the first record that is incomplete or has a wrong checksum. Checksums are only
+    verified in the last ``_MAX_UNSYNCED_BYTES`` of the records, because the earlier part has been synced. Without valid
+    records, the result is ``(0, 0, {})``.
     """
     starts = _frame_offsets(path)
     end, checksum, state = 0, 0, t.cast("Fields", {})

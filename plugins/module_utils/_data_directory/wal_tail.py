@@ -127,7 +127,11 @@ def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
 
 
 def is_valid(log: str, position: Position) -> bool:
-    """Return whether the WAL still has the record at ``position``. A crash of the machine can shorten the WAL."""
+    """Return whether the WAL in the directory ``log`` still has the record at ``position``, with the same checksum.
+
+    A crash of the machine can shorten the WAL. The result is false if the WAL file is missing. A position at the start
+    of a file is valid whenever the file exists.
+    """
     try:
         with open_file(os.path.join(log, position.segment)) as stream:
             stream.seek(position.start)
@@ -180,9 +184,10 @@ def _read_until_stable(stream: t.BinaryIO, start: int) -> bytes:
 
 
 def _read_block(stream: t.BinaryIO, start: int) -> bytes:
-    """Read a block at the offset ``start`` that contains at least the first record there.
+    """Read about ``_READ_BLOCK_BYTES`` at the offset ``start``, or more if the first record there is larger.
 
-    If no record starts there, return only the length field, to avoid reading the preallocated zeros.
+    If the length field at ``start`` is zero, incomplete or implausibly large, return only that field. This avoids
+    reading the preallocated zeros.
     """
     stream.seek(start)
     head = stream.read(_LENGTH.size)
@@ -250,7 +255,8 @@ def adapt_for_replay(
 def _written_frames(block: bytes, before: int) -> list[_Frame]:
     """Parse the completely written records in a block, which follows a record with the checksum ``before``.
 
-    etcd may still be writing the last record, so its checksum is verified unless another record follows.
+    etcd may still be writing the last record, so that record is dropped if its checksum is wrong. It is not verified if
+    it is a ``CHECKSUM`` record, or if another record has begun after it. Earlier records are never verified.
     """
     frames = _frames(block)
     if not frames or frames[-1].kind == CHECKSUM:

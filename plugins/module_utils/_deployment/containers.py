@@ -69,7 +69,10 @@ class Engine:
         return shutil.which(self.name) is not None
 
     def container(self, service: str) -> Container | None:
-        """Return the managed container of a service, or ``None`` if there is no such container."""
+        """Return the PID and image ID of the container that is both named and labelled ``service``.
+
+        A stopped container has the PID 0. Return ``None`` if there is no such container, or if ``inspect`` fails.
+        """
         row = '{{.State.Pid}}\t{{.Image}}\t{{index .Config.Labels "' + LABEL + '"}}'
         code, out, _problem = self.call("inspect", "--type=container", f"--format={row}", service)
         words = out.strip().split("\t")
@@ -78,7 +81,10 @@ class Engine:
         return Container(pid=int(words[0]), image=_full_image_id(words[1]))
 
     def unmanaged(self, *, stopped: bool = False) -> list[dict[str, t.Any]]:
-        """Return the ``inspect`` output of the unmanaged containers that are running, or also ``stopped``."""
+        """Return the ``inspect`` output of the running containers that lack the collection's label.
+
+        With ``stopped``, include stopped containers. The result is empty if the engine cannot list its containers.
+        """
         code, out, _problem = self.call("ps", "--quiet", "--no-trunc", *(["--all"] if stopped else []))
         found = self.described(*out.split()) if code == 0 and out.strip() else []
         return [container for container in found if LABEL not in container_labels(container)]
@@ -198,9 +204,9 @@ class Engine:
         return (_parse_version_output(out), "") if code == 0 else ("", problem or out)
 
     def stop(self, service: str) -> None:
-        """Stop the managed container of a service, if it is still running.
+        """Stop the managed container of a service, if there is such a container. It is killed after a grace period.
 
-        :raises ServiceError: the container does not stop, or the engine does not answer.
+        :raises ServiceError: the command has failed and the container is still running, or a call has timed out.
         """
         if self.container(service) is None:
             return
@@ -215,7 +221,8 @@ class Engine:
     def relabels(self) -> bool:
         """Return whether the engine gives mounted files an SELinux label.
 
-        Docker does so only if its daemon has SELinux support enabled. If Docker does not answer, return true.
+        Podman always does. Docker does so only if its daemon has SELinux support enabled. If ``docker info`` fails,
+        return true.
         """
         if self.name != "docker":
             return True
@@ -284,10 +291,11 @@ class ReleaseBinaries:
         return _parse_version_output(out) if code == 0 else ""
 
     def _image(self, release: str) -> str | None:
-        """Return the image ID of a release, or ``None`` if the release is a directory.
+        """Return the image ID of a release, or ``None`` if the release is not an image.
 
-        An ID that is part of ``release`` is returned unchecked. Otherwise the engine looks up the name, and the result
-        is an empty string if the image is missing.
+        An ID that is part of ``release`` is returned unchecked. Otherwise the result is ``None`` if ``release`` is an
+        absolute path or there is no engine. In all other cases the engine looks up the name, and the result is an empty
+        string if the image is missing.
         """
         written = re.search(r" (sha256:\S+) ", release)
         if written is not None:

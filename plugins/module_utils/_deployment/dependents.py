@@ -112,8 +112,11 @@ def _list_direct_dependents(properties: Properties) -> set[str]:
 def _should_resume(properties: Properties) -> bool:
     """Return whether a unit is running or starting, and can be started again without side effects.
 
-    Starting a boot target, such as ``multi-user.target``, would start every enabled unit that a person has stopped.
-    Starting a one-shot job that is in progress would run the job twice.
+    An inactive unit with a queued job counts as starting. Two kinds of units are excluded:
+
+    * Boot targets (``AllowIsolate=yes``), such as ``multi-user.target``, which would start every enabled unit that a
+      person has stopped.
+    * One-shot services that are still starting, whose job would run twice. An active one-shot service is included.
     """
     state = properties.get("ActiveState")
     is_starting = state == "activating" or (state == "inactive" and properties.get("Job", "") not in ("", "0"))

@@ -161,7 +161,10 @@ class PreviousFiles:
 
     @property
     def blank(self) -> bool:
-        """Whether there is nothing to roll back to, because the update is the instance's first start."""
+        """Whether there is nothing to roll back to, as on the instance's first start.
+
+        This is the case if the saved environment or unit is missing, unless the previous server was unmanaged.
+        """
         return not self.unmanaged and (self.environment is None or self.unit is None)
 
 
@@ -247,8 +250,8 @@ class Files:
     def has_other_environment(self) -> bool:
         """Return whether another tool, such as etcdadm, has written ``etcd.env``.
 
-        The file counts as another tool's if no release is selected and the file lacks the collection's digest variable.
-        The collection selects a release before it writes the file, and removes the release before the file.
+        This is the case if no release is selected, and the file exists, is not empty and lacks the collection's digest
+        variable. The collection selects a release before it writes the file, and removes the release before the file.
         """
         if self.release() is not None:
             return False
@@ -257,8 +260,12 @@ class Files:
     def observed(self) -> ObservedFiles:
         """Return the observed state of the files, with secrets redacted. The caller fills in ``unit``.
 
-        The state covers ``etcd.env``, ``bootstrap.env`` (unless another user can change that file), the selected
-        release, an unfinished update, the change log, the package guard and the launcher.
+        The state covers ``etcd.env`` and whether another tool wrote it, ``bootstrap.env`` (unless another user can
+        change that file), the selected release, an unfinished update and the change log.
+
+        ``guarded`` and ``away`` say that the package guard and the launcher are up to date, and ``package`` names a
+        package that could harm the server. These three are checked only if ``etcd.env`` exists and the instance has a
+        guard or a launcher. Otherwise they report no problem.
         """
         environment, bootstrap = self.environment(), None
         if not is_untrusted_record(self.path(BOOTSTRAP)):
@@ -345,8 +352,10 @@ class Files:
     def link_release(self, target: str) -> bool:
         """Select the release to run: point the release link to a directory, or write an image to ``container.env``.
 
-        The other of the two files is removed. A file that another user can change is written again. Return whether
-        anything changed, or would change with ``dry``.
+        For a plain image name, the image ID and the container's user are looked up and stored with the name. With
+        ``dry``, only the names are compared. The other of the two files is removed. Nothing is written if the release
+        is already selected, unless another user can change the file. Return whether anything changed, or would change
+        with ``dry``.
 
         :raises ServiceError: the engine does not have the image.
         """
@@ -370,8 +379,9 @@ class Files:
     def _trusted_environment(self) -> str | None:
         """Return the content of ``etcd.env`` to save for a rollback, or ``None`` if the file does not exist.
 
-        If another user could change the file, keep only etcd's settings. The unit also passes the file to commands that
-        run as root, where a variable such as ``LD_PRELOAD`` would let that user run code.
+        If another user could change the file, keep only the ``ETCD_*`` variables and the collection's digests. The unit
+        also passes the file to commands that run as root, where a variable such as ``LD_PRELOAD`` would let that user
+        run code.
         """
         text = _read(self.path(ENVIRONMENT))
         if text is None or not _is_untrusted(self.path(ENVIRONMENT)):
@@ -395,13 +405,14 @@ class Files:
     ) -> None:
         """Save the current environment, release and ``unit`` in ``previous/`` for a rollback.
 
-        If an unfinished update has left that directory behind, it is kept unchanged.
+        Do nothing with ``dry``, or if an unfinished update has left that directory behind.
 
-        The directory appears atomically. If another user could change the files, the release is not saved, and only
-        etcd's settings are saved from the environment.
+        The directory appears atomically. The release is not saved if another user could change the selection. If
+        another user could change ``etcd.env``, only etcd's settings and the digests are saved from it.
 
         :param keeper: the supervisor of an unmanaged server.
-        :param settings: the settings of an unmanaged server, whose connection settings are saved in no other file.
+        :param settings: the settings of an unmanaged server. Only the listen URLs and peer TLS files are saved, which
+            no other file has.
         :param version: the etcd version before the update.
         :param unmanaged: mark the update as an adoption.
         """
@@ -438,9 +449,9 @@ class Files:
         return self._saved(_current_or_legacy_path(self.config_dir, PREVIOUS))
 
     def former(self) -> PreviousFiles | None:
-        """Return how the server ran before it was adopted, or ``None`` if it was never adopted.
+        """Return the saved configuration from before the adoption, or ``None`` if there is none or it is untrusted.
 
-        This also works while the adoption is unfinished.
+        The configuration comes from ``previous/`` while an adoption is unfinished, and otherwise from ``adopted/``.
         """
         previous = self.previous()
         return previous if previous is not None and previous.unmanaged else self._saved(self.path(ADOPTED))
@@ -448,7 +459,8 @@ class Files:
     def reopen_adoption(self) -> None:
         """Rename ``adopted/`` back to ``previous/``, so that the adoption can be rolled back like a failed update.
 
-        The ``previous/`` of an ordinary update is removed first. Do nothing if the adoption is still unfinished.
+        The ``previous/`` of an ordinary update is removed first. Do nothing if ``adopted/`` does not exist, or if
+        ``previous/`` belongs to an unfinished adoption.
         """
         previous = self.previous()
         if os.path.isdir(self.path(ADOPTED)) and not (previous is not None and previous.unmanaged):
@@ -531,8 +543,10 @@ class Files:
     def clear(self, *, keep_certificates: bool = False) -> bool:
         """Remove the collection's files for the instance, and return whether any existed.
 
-        The data and the unit stay, and so do the certificates and keys with ``keep_certificates``. If another tool has
-        written ``etcd.env``, only ``bootstrap.env``, the collection's subdirectories and its certificates are removed.
+        ``bootstrap.env`` and the collection's subdirectories, such as ``previous/``, are always removed. Its
+        certificates and keys are removed unless ``keep_certificates`` is true. The release selection, change log,
+        etcdctl wrapper, package guard, launcher and ``etcd.env`` are removed unless another tool has written
+        ``etcd.env``. The data and the unit stay.
 
         ``etcd.env`` is removed last, so that the next run still recognizes the instance after an interruption.
         """

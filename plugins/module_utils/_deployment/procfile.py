@@ -60,7 +60,10 @@ class ProcfileService(Service):
         self._root = root
 
     def observed(self) -> ObservedService:
-        """Return the state of the entry. ``enabled`` equals ``exists``, because an entry cannot be disabled."""
+        """Return the state of the Procfile entry, which is active if its runner or its etcd is running.
+
+        ``main_pid`` is the PID of etcd, or 0. ``enabled`` equals ``exists``, because an entry cannot be disabled.
+        """
         runner, server = self._find()
         exists = self.unit() is not None
         return ObservedService(
@@ -78,7 +81,8 @@ class ProcfileService(Service):
     def write_unit(self, unit: str | None) -> bool:
         """Write the entry's line, or remove it if ``unit`` is ``None``. Return whether the Procfile has changed.
 
-        Other entries stay unchanged byte for byte, even with concurrent runs.
+        An existing line is replaced in place and its duplicates are removed. A new line is appended. Other entries stay
+        unchanged byte for byte, even with concurrent runs.
 
         :raises InvalidInput: ``unit`` is not a single line that begins with ``ENTRY:``.
         :raises ServiceError: the Procfile cannot be read or written. The file is unchanged.
@@ -230,7 +234,11 @@ class ProcfileService(Service):
     # --- Finding the processes ---
 
     def _find(self) -> tuple[int, int]:
-        """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running."""
+        """Return the PIDs of the runner and of etcd. A PID is 0 if that process is not running.
+
+        The runner is the process in the PID file, if that process still runs this entry. etcd is a descendant of the
+        runner or, failing that, the result of ``_orphan``, because etcd can outlive its runner.
+        """
         runner = self._read_pid_file()
         if not self._is_runner(runner):
             runner = 0
@@ -274,7 +282,11 @@ class ProcfileService(Service):
         return [above for above in _process.ancestors(pid, root=self._root) if above > 1] if pid else []
 
     def _find_shared_runner(self, server: int) -> int:
-        """Return the PID of the outermost ancestor of ``server`` that runs the whole Procfile, or 0."""
+        """Return the PID of the outermost ancestor of ``server`` that runs the whole Procfile, or 0.
+
+        Such a process runs in the Procfile's directory, and its command line ends with ``start``, without an entry
+        name.
+        """
         runner = 0
         for pid in self._ancestors(server):
             words = " ".join(_process.arguments(pid, root=self._root)).split()

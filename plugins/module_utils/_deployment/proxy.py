@@ -44,9 +44,11 @@ def run(
 
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
-    """Verify the endpoints and the advertised URL in the proxy's unit.
+    """Verify the endpoints and the advertised URL in the proxy's unit. ``listen`` is the proxy's host and port.
 
-    :raises InvalidInput: the proxy would connect to itself, or would advertise an address that clients cannot reach.
+    :raises InvalidInput: an endpoint has the proxy's port and an overlapping address, so the proxy would connect to
+        itself. Also raised if clients cannot reach the advertised host, such as a wildcard address. A loopback host is
+        accepted only if the proxy listens on loopback.
     """
     flags = parse_flags(_exec_start_words(unit))
     host, port = listen

@@ -132,14 +132,17 @@ class ManualMove(t.NamedTuple):
 def find_manual_move(present: DataDirectories, desired: DataDirectories, *, running: bool) -> ManualMove | None:
     """Detect that a person has moved a member's database or WAL from the ``present`` to the ``desired`` directories.
 
-    ``present`` are the directories in ``etcd.env``. Return where the data is now. Return ``None`` if the data is still
-    in ``present``, is not complete anywhere, or cannot be read.
+    ``present`` are the directories in ``etcd.env``. The database is searched in ``present`` and then in ``desired``.
+    The WAL is searched in the same order, and then in ``member/wal`` next to the database. Return the directories that
+    were found. Return ``None`` if they equal ``present``, if the database or the WAL is missing, or if a directory
+    cannot be read.
 
-    If the server is ``running``, the files are only certain to be current if the server has them open. Otherwise it may
-    still be writing to the originals, which were deleted after they were copied.
+    The result has a ``doubt`` in the first of these cases that applies:
 
-    The result has a ``doubt`` if the server does not use the files that were found, if another process uses them, or if
-    a file system at the previous location is not mounted or cannot be checked.
+    1. The server is ``running``, but the database or the WAL is not open. The server may still be writing to the
+       originals, which were deleted after they were copied.
+    2. The server is not running, but another process has the database or the WAL open.
+    3. A file system at a previous location is not mounted, or the mounts cannot be checked.
     """
     try:
         data = present.data if _has_database(present.data) or not _has_database(desired.data) else desired.data
@@ -180,11 +183,12 @@ def _is_wal_open(log: str) -> bool:
 def plan_moves(before: DataDirectories, after: DataDirectories, previous: str) -> tuple[DataMove, ...]:
     """Return the moves of ``member/snap`` and the WAL that lead from ``before`` to ``after``. Nothing is changed.
 
-    Each move states whether it needs a copy, how many bytes are copied, and any problem that prevents it. ``previous``
-    is the instance's ``previous/`` directory, which lists the moves that an interrupted run has begun.
+    A directory that stays in place has no move. A move to another mount needs a copy, and states the size to copy. Each
+    move also states the first problem that prevents it: a target inside its source, a missing mount, existing files at
+    the target, or too little free space for the copies and a reserve.
 
-    A directory that stays in place has no move. The possible problems are a target inside its source, a missing mount,
-    existing files at the target, and too little free space.
+    ``previous`` is the instance's ``previous/`` directory, which lists the moves that an interrupted run has begun.
+    Files at the target of such a move, in either direction, are no problem and reduce the space that is needed.
     """
     found: list[DataMove] = []
     needed: dict[str, int] = {}
@@ -226,9 +230,11 @@ def _obstacle(source: str, target: str) -> str:
 def _describe_blocking_files(target: str, before: DataDirectories, after: DataDirectories) -> str:
     """Describe existing files that block the move to ``target``, or return an empty string if there are no such files.
 
-    A new data directory must contain nothing else, because all of its content is given to etcd's user.
+    Every entry of ``target`` blocks the move, except for ``lost+found`` and data that was moved aside. Unless
+    ``target`` is the WAL directory, the same applies to the new data directory, because all of its content is given to
+    etcd's user. That directory may also have ``member``, the restore note and the fencing record.
 
-    The description names the first such file, or gives advice if the files are a copy of the same member's data.
+    The description gives advice if the files are a copy of the same member's data, and otherwise names the first file.
     """
     names = [os.path.join(target, name) for name in _entry_names(target)]
     if target != after.log:
@@ -263,7 +269,7 @@ def _entry_names(directory: str) -> list[str]:
 
 
 def _regular_files(directory: str) -> dict[str, os.stat_result]:
-    """Return the status of each regular file in a directory by name, except for temporary files."""
+    """Return the status of each regular file in a directory by name, without ``.tmp`` and ``.aside-`` in the name."""
     found = {
         name: os.lstat(os.path.join(directory, name))
         for name in _entry_names(directory)
@@ -437,14 +443,17 @@ def _copy(source: str, target: str, keep: t.Callable[[], None]) -> None:
 
 
 def clean_up_moves(present: DataDirectories, previous: str, now: float) -> list[str]:
-    """Clean up the unused side of each recorded move, after the move has finished or was abandoned.
+    """Clean up the unused side of each move that is recorded in ``previous``, and then remove the record.
 
-    ``present`` are the directories that the member uses now. Hard links and abandoned copies are removed. Original data
-    that was copied to another file system is moved aside instead. The record of the moves is removed last.
+    ``present`` are the directories that the member uses now. The unused side is the source if the target is among them,
+    and otherwise the target. The first rule that applies decides what happens to it:
 
-    Return a description of each directory that was moved aside or left in place.
+    1. It stays if another user has replaced part of its path with a link.
+    2. A source that was copied to another file system is moved aside.
+    3. A source that was hard-linked, or the target of an abandoned move whose source is in use, is removed.
+    4. It stays if the member uses neither side.
 
-    A directory is left in place if another user has replaced part of its path with a link.
+    Return a description of each directory to which one of the first two rules has applied.
 
     :raises DataError: a directory cannot be cleaned up.
     """

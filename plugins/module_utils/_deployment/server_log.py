@@ -26,10 +26,11 @@ _USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
-    """Return at most ``MAX_LINES`` of the last log lines, without stack traces.
+    """Return at most ``MAX_LINES`` of the last log lines, in their original order and without ``stacktrace`` fields.
 
-    If the log is longer, up to half of the result is reserved for the most recent errors. Lines that name a secret
-    variable are left out, because etcd logs all of its variables when it starts.
+    Lines that name a secret variable are left out, because etcd logs all of its variables when it starts. If too many
+    lines remain, up to half of the result is reserved for the most recent errors, and the rest for the end of the log.
+    An error at the end of the log counts for both parts, so the result can be shorter.
     """
     lines = [_STACK_TRACE.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
     if len(lines) <= MAX_LINES:
@@ -40,10 +41,14 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
 
 
 def summary(lines: t.Sequence[str]) -> str:
-    """Return the message that best explains a failure, or an empty string if there are no lines.
+    """Return the message that best explains a failure, or an empty string if no line qualifies.
 
-    In order of preference, this is the last known root cause, the last error, the last warning that has an ``error``
-    field, or the last line.
+    The message comes from the last line of the first kind that occurs:
+
+    1. A line whose ``error`` field says that the member was removed or that the disk is full.
+    2. A line that reports an error, a panic or a fatal error.
+    3. A line of any level that has an ``error`` field.
+    4. Any line that is neither blank nor a usage hint.
 
     For a JSON line, the message is ``MSG: ERROR``. A final period is removed.
     """
@@ -60,7 +65,10 @@ def summary(lines: t.Sequence[str]) -> str:
 
 
 def fatal_error(lines: t.Sequence[str]) -> str:
-    """Return the message of the last error that made the server exit, or an empty string if it has logged none."""
+    """Return the ``summary`` of the log lines that report an exit of the server, or an empty string without such lines.
+
+    These lines have the level ``panic`` or ``fatal``, or begin like a Go panic or an error of the container engine.
+    """
     fatal = [line for line in lines if _level(line) in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)]
     return summary(relevant_lines(fatal))
 

@@ -41,7 +41,11 @@ def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]
 
 
 def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ...]:
-    """Return the paths of the startup files that have changed since a process with this environment was started."""
+    """Return the paths of the CA files and token keys that have changed since a process was started.
+
+    The current digest of each file is compared with the digest variable in the process's ``environment``. A file that
+    lacks either digest counts as unchanged. ``on_host`` translates a path in the settings to the path on the host.
+    """
     now = digests(environment, on_host)
     changed = {key for key, digest in now.items() if environment.get(key, digest) != digest}
     return tuple(
@@ -50,7 +54,11 @@ def outdated(environment: t.Mapping[str, str], on_host: OnHost) -> tuple[str, ..
 
 
 def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the paths of the startup files in a server's settings, by the name suffix of their digest variable."""
+    """Return the paths of the files that etcd reads only at startup, by the name suffix of their digest variable.
+
+    These are the trusted CA files for peers and clients, and the public and private keys in ``ETCD_AUTH_TOKEN``, as far
+    as they are set.
+    """
     paths = {name: environment[f"ETCD_{name}"] for name in _CA_SETTINGS if environment.get(f"ETCD_{name}")}
     keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
     return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}

@@ -49,7 +49,10 @@ class Running(t.NamedTuple):
 
 
 def observe(pid: int, *, root: str = "/proc") -> Running | None:
-    """Return the state of a service's process, or ``None`` if it has exited or has not executed its binary yet."""
+    """Return a process's PID, its digest variable, and whether its binary was deleted or replaced since the start.
+
+    Return ``None`` if the process has exited, or has not executed its binary yet.
+    """
     status, environment = _process.stat(pid, root=root), _process.environment(pid, root=root)
     if status is None or not status.alive or not (status.loaded or environment):
         return None
@@ -106,17 +109,19 @@ def run(
     timeout: float,
     restore: t.Callable[[], object] = bool,
 ) -> Outcome:
-    """Run the service with this unit, enable it at boot, and wait until it accepts connections at ``listen``.
-
-    If the service does not start, the previous unit is restored and restarted. If the service was not running before,
-    it is stopped instead.
+    """Run the service with this unit, enable it at boot, and restart it if necessary.
 
     The service is restarted only if it is down, if its unit, its binary or ``read`` has changed, or if an earlier
-    restart was interrupted. A start that is still queued in systemd is not rolled back. Return the actions, which check
-    mode only reports.
+    restart was interrupted. Only after a restart, wait up to ``timeout`` seconds until it accepts connections at
+    ``listen``. Return the actions (``define``, ``enable``, ``restart``), which check mode only reports.
+
+    If the wait fails, the last working unit is restored and restarted. That is the unit that an interrupted run has
+    saved, or else the previous unit if the service was running. Without such a unit, the service is stopped. A start
+    that is still queued in systemd raises an error without a rollback.
 
     :param read: the content of the files that the service reads at startup, or a digest of that content.
-    :param restore: a function that restores those files. It is called before the previous unit is restored.
+    :param restore: a function that restores those files. It is called before the unit is restored or the service is
+        stopped.
     :raises InvalidInput: the unit is not valid.
     :raises Refused: the service belongs to another tool.
     :raises ServerFailed: the service does not start. ``details["log"]`` has its last log lines.
@@ -199,7 +204,8 @@ def remove(world: ServiceContext) -> Outcome:
 def _refuse_unmanaged(service: Service, unit: str | None, process: Running | None) -> None:
     """Verify that the collection has set up the service, or that the service does not exist.
 
-    :raises Refused: another tool has written the unit, or runs the service from a unit in another directory.
+    :raises Refused: ``unit`` exists, but the collection has not written it. Without a unit, raised if a ``process``
+        runs without the digest variable, which means that it was started from a unit in another directory.
     """
     if not is_stateless_unit(unit) if unit else process is not None and not process.digest:
         raise Refused(
@@ -233,9 +239,11 @@ def add_digest(unit: str, loaded: bytes = b"") -> tuple[str, str]:
 
 
 def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, int], timeout: float) -> int:
-    """Wait until a process with this ``digest`` is stable and accepts connections, and return its PID.
+    """Wait until the service is active, its process has this ``digest``, and ``listen`` accepts connections.
 
-    Return 0 after ``timeout`` seconds, or earlier if the service keeps crashing.
+    The process must also have been seen for ``_MIN_UPTIME_SECONDS``, unless the unit's type is ``notify`` or
+    ``forking``. Return its PID. Return 0 after ``timeout`` seconds, or once ``_MAX_STARTS`` different processes were
+    seen, because the service then keeps crashing.
     """
     waiting = Waiting("a service that accepts connections", world.clock.monotonic(), timeout)
     since: dict[int, float] = {}
@@ -257,7 +265,8 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
 def _roll_back(world: ServiceContext, previous: str | None, listen: tuple[str, int], timeout: float) -> str:
     """Restore and restart the ``previous`` unit and wait for it, or stop the service if ``previous`` is ``None``.
 
-    Return a sentence for the error message, which also says if the restored service does not accept connections.
+    Return a sentence for the error message, which also says if the restored service does not accept connections. A unit
+    without a digest is not waited for, and is reported as not accepting connections.
     """
     if previous is None:
         world.service.stop()

@@ -69,8 +69,10 @@ class SystemdService(Service):
     def observed(self) -> ObservedService:
         """Return the state of the unit, including overriding drop-ins, a drain marker and a queued start.
 
-        ``main_pid`` is the PID of etcd, even if etcd runs in a container or below a shell. If systemd is not running,
-        only ``exists`` and ``defined`` are known.
+        ``main_pid`` is the PID of etcd, even if etcd runs in a container or below a shell. If no such etcd is found, it
+        is 0 for a container, and otherwise systemd's main PID. A container's unit that is ``activating`` counts as
+        ``active``, unless systemd is waiting to restart it. If systemd is not running, only ``exists`` and ``defined``
+        are known.
 
         :raises ServiceError: ``systemctl show`` fails.
         """
@@ -105,7 +107,9 @@ class SystemdService(Service):
     def _queued_behind(self, shown: t.Mapping[str, str]) -> tuple[str, ...] | None:
         """Return the units that a queued start waits for, or ``None`` if no start is queued.
 
-        The tuple is empty while the unit runs its own ``ExecCondition`` or ``ExecStartPre`` commands.
+        ``shown`` are the unit's properties. A start can only be queued if the unit has a job and no main process. The
+        tuple is empty while the unit runs its own ``ExecCondition`` or ``ExecStartPre`` commands. Otherwise the unit
+        must be inactive, failed or queued for an automatic restart, and must be among systemd's start jobs.
         """
         if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
             return None
@@ -167,8 +171,9 @@ class SystemdService(Service):
     def environment(self) -> dict[str, str]:
         """Return the settings that the unit would start etcd with, by variable name, even if the unit is unmanaged.
 
-        The settings come from ``Environment``, the environment files, and etcd's flags in ``ExecStart``, or from the
-        configuration file that any of these names. The flags are ignored if the unit runs a container.
+        The settings come from ``Environment``, the environment files and etcd's flags in ``ExecStart``, of which the
+        later source wins. If any of these names a configuration file, the settings come from that file instead. The
+        flags are ignored if the unit runs a container. The result is empty if systemd is not running.
         """
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)
@@ -189,17 +194,19 @@ class SystemdService(Service):
         return read_text(self.path) if os.access(self.path, os.R_OK) else None
 
     def effective_unit(self) -> tuple[str, str]:
-        """Return the content of the unit file that systemd has loaded, and the concatenated content of its drop-ins."""
+        """Return the content of the unit file that systemd has loaded, and the concatenated content of its drop-ins.
+
+        Both strings are empty if systemd is not running or does not know the unit.
+        """
         shown = self._show() if self._manager_runs else {}
         unit = read_text(shown["FragmentPath"]) if shown.get("FragmentPath") else ""
         return unit, "\n".join(map(read_text, shown.get("DropInPaths", "").split()))
 
     def write_unit(self, unit: str | None) -> bool:
-        """Write the unit, or remove it if ``unit`` is ``None``, and reload systemd.
+        """Write the unit, or remove it if ``unit`` is ``None``. Return whether the file has changed.
 
-        Return whether the file has changed.
-
-        systemd is also reloaded if an earlier run was killed between writing the unit and the reload.
+        If systemd is running, it is reloaded after a change. Without a change, it is reloaded only if it reports that
+        it needs a reload, as after a run that was killed between writing the unit and the reload.
         """
         if unit == self.unit():
             if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
@@ -339,8 +346,9 @@ class SystemdService(Service):
 def _find_wrapped_server(unit: str, main_pid: int) -> int:
     """Return the PID of the etcd process that a unit's shell or script has started. The shell may have exited since.
 
-    Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 if the unit runs a different
-    application, such as k0s, supervisord, cron or a user's systemd, because such a unit does not exist to run etcd.
+    Return 0 unless the unit has exactly one etcd process outside containers. Also return 0 unless ``main_pid`` and all
+    of etcd's ancestors in the unit are shells or wrappers such as ``env`` and ``sudo``. Otherwise the unit runs a
+    different application, such as k0s, supervisord, cron or a user's systemd, and does not exist to run etcd.
     """
     running = [pid for pid in _process.all_pids() if _process.is_etcd(pid) and _process.systemd_unit(pid) == unit]
     found = [pid for pid in running if not _process.in_container(pid)]

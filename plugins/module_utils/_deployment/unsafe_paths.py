@@ -66,6 +66,10 @@ def has_trusted_files(release: str) -> bool:
 def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
     """Return the paths of an instance that another user can change, each with its correction, parents first.
 
+    Search the paths to the configuration and release directories, then the collection's files in the configuration
+    directory, then the release's binaries. A path is listed once, with the correction that was found first. A path that
+    cannot be examined ends that part of the search.
+
     The result is empty if this process is not root, because there are then no privileges to protect.
     """
     if os.geteuid() != 0:
@@ -81,11 +85,12 @@ def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
 def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]:
     """Give unsafe directories and binaries to root, and move untrusted records aside. Return the actions as phrases.
 
-    ``Files`` rewrites the generated files, and the module ``release`` reinstalls releases.
+    The search is repeated after each correction. Generated files and releases are not corrected here: ``Files``
+    rewrites the generated files, and the module ``release`` reinstalls releases. In check mode, only return the
+    actions.
 
-    In check mode, only return the actions.
-
-    :raises Refused: a path belongs to someone else, or a release has not been reinstalled.
+    :raises Refused: a path cannot safely be given to root, is still unsafe after its correction, or (except in check
+        mode) belongs to a release that has not been reinstalled.
     :raises DataError: a path cannot be changed.
     """
     actions: list[str] = []
@@ -160,8 +165,9 @@ def _search_config_files(paths: InstancePaths) -> t.Iterator[UnsafePath]:
 def _search_binaries(paths: InstancePaths) -> t.Iterator[UnsafePath]:
     """Yield the unsafe components of the paths to the desired release's binaries and manifest.
 
-    The correction is to reinstall the files of a release in ``release_dir``. Other paths are given to root, or refused
-    if that is not safe.
+    The correction is to reinstall the files themselves if the release is ``release_dir/VERSION``. Other paths are given
+    to root, or refused if that is not safe. Nothing is yielded if the release is not an absolute path, such as an
+    image.
     """
     if not os.path.isabs(paths.release):
         return

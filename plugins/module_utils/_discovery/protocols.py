@@ -90,11 +90,12 @@ def environment(
 ) -> dict[str, str]:
     """Return the variables with which a member bootstraps from a token, except ``ETCD_DISCOVERY_PASSWORD``.
 
-    ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in ``etcd.env``, because etcd accepts only
-    one bootstrap method.
+    The cluster state is ``new``. ``ETCD_INITIAL_CLUSTER`` is set to an empty string to override the value in
+    ``etcd.env``, because etcd accepts only one bootstrap method.
 
-    For v3, the variables are the token, the endpoints, and the TLS settings and user of ``connection``. For the other
-    protocols, they are the token's URL and a fallback that makes a surplus member exit.
+    For v3, the other variables are the token, the endpoints, the user of ``connection`` if it has a user, and its TLS
+    settings if any endpoint uses https. For the other protocols, they are the token's URL and a fallback that makes a
+    surplus member exit.
     """
     first = {"ETCD_INITIAL_CLUSTER": "", "ETCD_INITIAL_CLUSTER_STATE": "new"}
     if protocol != "v3":
@@ -117,9 +118,13 @@ def environment(
 
 @contextlib.contextmanager
 def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection) -> t.Iterator[DiscoveryService]:
-    """Yield a client for the discovery service in a module's options, without sending a request.
+    """Yield a client for the v3, v2 or public discovery service in a module's options, without sending a request.
 
-    :raises InvalidInput: no endpoint is given, an endpoint is invalid, or the options do not fit the protocol.
+    A v2 endpoint without a scheme uses https if ``connection`` has a CA or a client certificate, and otherwise http. Of
+    the v2 and public services, only the public service is reached through the HTTP proxy.
+
+    :raises InvalidInput: no endpoint is given, an endpoint is invalid, ``cluster_id`` is set for a protocol other than
+        v3, or a public service has more than one endpoint.
     """
     protocol, endpoints = params["protocol"], params["endpoints"]
     require_endpoints(endpoints)

@@ -57,7 +57,7 @@ class ObservedToken:
 
     @property
     def full(self) -> bool:
-        """Whether the number of valid registrations has reached the size, so that no further member can join."""
+        """Whether the token has a size and at least that many registrations with peer URLs, so no member can join."""
         return (
             self.size is not None
             and sum(bool(registration.peer_urls) for registration in self.registrations) >= self.size
@@ -99,8 +99,9 @@ def facts(observed: ObservedToken) -> dict[str, t.Any]:
 def with_registrations(observed: ObservedToken, size: str | None, members: t.Sequence[Registration]) -> ObservedToken:
     """Return a copy of the token with its parsed size, its registrations, and any problem that they show.
 
-    Only the first problem is reported: a missing token, a missing or invalid size, a name that is registered twice, an
-    invalid registration, or more registrations than the size allows.
+    A size that is not a number from 1 to 9999 is invalid and becomes ``None``. Only the first problem is reported: a
+    missing token, a missing or invalid size, a name that is registered twice, a registration without peer URLs, or more
+    registrations than the size allows.
     """
     number = int(size) if size is not None and re.match(r"[0-9]{1,4}\Z", size) and int(size) > 0 else None
     names = [member.name for member in members if member.name]
@@ -175,15 +176,18 @@ class TokenChange:
 def make(registry: DiscoveryService, token: str, size: int, *, check_mode: bool = False) -> TokenChange:
     """Ensure that an unused token exists for a cluster of ``size`` members.
 
-    If ``token`` is empty, create a random token.
+    If ``token`` is empty, create a new token and verify it. Otherwise create the named token if it is missing, or
+    resize it if it is unused and has another size, and read it again. If other clients interfere, try up to
+    ``MAX_ATTEMPTS`` times.
 
-    An unused token with another size is resized.
+    Return whether anything changed, and the token's state before and after. Check mode changes nothing, and returns no
+    state for a new token without a name.
 
-    Return whether anything changed, and the token's state before and after. Check mode changes nothing.
-
-    :raises Refused: a member has already registered with the token, or it is not a discovery token.
-    :raises InvalidInput: the token or the size is not valid.
-    :raises ClientError: the discovery service is not available, or rejects the request.
+    :raises Refused: a member has already registered with the token, it is not a discovery token, or a new token is not
+        usable.
+    :raises InvalidInput: the token or the size is not valid, or a named token of a public service would have to be
+        created or resized (also in check mode).
+    :raises ClientError: the discovery service is not available or rejects the request, or the token keeps changing.
     """
     if size < 1:
         raise InvalidInput(f"A cluster cannot have {size} members.", remedy="Set size to 1 or more.")
@@ -222,8 +226,10 @@ def remove(registry: DiscoveryService, token: str, *, check_mode: bool = False) 
 
     Return whether the token existed, and its state before and after. Check mode removes nothing.
 
-    :raises Refused: the path is not a single token, but for example the directory that contains all tokens.
-    :raises InvalidInput: the token is not valid, or belongs to a public service and cannot be removed.
+    :raises Refused: the path has no valid size and has entries that are not registrations, like the directory that
+        contains all tokens.
+    :raises InvalidInput: the token is not valid, or exists in a public service, which cannot remove tokens (also in
+        check mode).
     :raises ClientError: the discovery service is not available, or rejects the request.
     """
     before = observe(registry, token)
@@ -251,9 +257,12 @@ def observe(registry: DiscoveryService, token: str) -> ObservedToken:
 
 @contextlib.contextmanager
 def explaining_errors(registry: DiscoveryService, token: str, verb: str) -> t.Iterator[None]:
-    """Raise a ``ClientError`` from the block again, adding the operation, the discovery service and a remedy.
+    """Raise a ``ClientError`` from the block again, with the same class and a message that names the operation.
 
-    ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …".
+    ``token`` and ``verb`` are phrases for the message, as in "[The discovery token X] cannot [be read] in …". The
+    message also names the discovery service, unless ``token`` contains a URL. The error keeps its remedy, with two
+    exceptions: a denied v3 request gets advice about the required permission, and an unavailable service gets a default
+    remedy if the error has none.
     """
     try:
         yield

@@ -63,7 +63,11 @@ class UrlHttp:
             raise no_response_error(url, getattr(error, "reason", error), self._connection.timeout) from error
 
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
-        """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
+        """Send a request, and return the status and up to 1 MiB of the body, even for an error status.
+
+        ``form`` is sent URL-encoded. The request uses the connection's timeout, TLS settings and user (basic
+        authentication). Redirects are followed only without a user, and only for GET and HEAD.
+        """
         connection = self._connection
         try:
             answer = self._open(
@@ -90,7 +94,11 @@ class UrlHttp:
 
 
 def no_response_error(url: str, reason: t.Any, seconds: float) -> ClientError:
-    """Build the error for a request without a response: an untrusted certificate, a timeout, or another failure."""
+    """Build the error for a request without a response.
+
+    This is ``Unauthenticated`` if the server's certificate is not trusted. Otherwise it is ``Unreachable``, with a
+    message that gives the timeout of ``seconds`` or the ``reason``.
+    """
     text = str(reason) or type(reason).__name__
     if "CERTIFICATE_VERIFY_FAILED" in text:
         return Unauthenticated(

@@ -74,14 +74,20 @@ class Accounts:
         self.carry_out(role_calls(role, observed, desired))
 
     def change_user(self, user: User, roles: t.Collection[str] | None, *, set_unseen: bool = False) -> bool:
-        """Create or update a user. Return whether the user was created, recreated, or given a new password.
+        """Create or update a user and its roles.
 
-        A password can be compared only while authentication is enabled. While it is disabled, the password of an
-        existing user is left unchanged, or is set on every call if ``set_unseen`` is true.
+        Return whether the user was created, recreated, or given a new password.
+
+        A change of roles alone returns false. For an existing user with a desired password or ``certificate``, a test
+        login shows whether the password or the login method differs. That works only while authentication is enabled.
+        While it is disabled, the login method is left unchanged, and so is the password unless ``set_unseen`` asks to
+        set it on every call.
 
         :param roles: the user's current roles, or ``None`` if the user does not exist.
-        :raises Refused: root, or the user that the clients log in as, would lose the role root.
-        :raises InvalidInput: a desired role does not exist.
+        :raises Refused: authentication is enabled, and root or the user that the clients log in as would be recreated
+            or lose the role root. ``user_calls`` may refuse too.
+        :raises InvalidInput: a role to grant does not exist (not checked in a dry run), or a new user has no login
+            method.
         """
         login = ""
         if roles is not None and (user.certificate or user.password is not None):

@@ -32,8 +32,9 @@ def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
 
 
 def managed_files(names: t.Collection[str]) -> tuple[str, ...]:
-    """Return the names in an instance's TLS directory that belong to files of the collection.
+    """Filter the file names of an instance's TLS directory, and return the names that the collection uses.
 
-    The result is empty unless the directory has a CA file that the collection has named.
+    These are the ``.crt`` and ``.key`` files named ``server`` and ``peer``, and the CA files ``ca-HASH.crt`` and
+    ``peer-ca-HASH.crt``. The result is empty unless ``names`` includes such a CA file.
     """
     return tuple(name for name in names if _MANAGED_FILE.fullmatch(name)) if any(map(is_ca_file, names)) else ()

@@ -82,7 +82,10 @@ def shares_network(container: t.Mapping[str, t.Any]) -> bool:
 
 
 def is_reachable_by_clients(environment: t.Mapping[str, str], published: Published) -> bool:
-    """Return whether clients outside the container can reach the server through a published port."""
+    """Return whether the container publishes the port of a client listen URL that is not on its loopback interface.
+
+    etcd's default URL applies if ``environment`` has no client listen URLs.
+    """
     urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
     return any(_published_addresses(urllib.parse.urlsplit(url.strip()), published) for url in urls)
 
@@ -103,8 +106,9 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 
 
 def _translate_urls(urls: str, published: Published) -> str:
-    """Replace each of a container's comma-separated listen URLs with its published addresses, or with loopback.
+    """Replace each of a container's comma-separated listen URLs with URLs for its published addresses.
 
+    A URL that is on loopback or not published moves to ``127.0.0.1``, with the host's port if the port is published.
     Duplicates and addresses that a wildcard address covers are dropped. URLs of Unix sockets are kept unchanged.
     """
     found: dict[tuple[str, str], str] = {}

@@ -25,7 +25,8 @@ def variable_for_flag(flag: str) -> str:
 def parse_flags(words: t.Sequence[str]) -> dict[str, str]:
     """Convert flags such as ``--name=n1``, ``-name n1`` or ``--enable-pprof`` to ``ETCD_*`` variables.
 
-    A flag without a value is ``true``.
+    A flag without ``=`` takes the next word as its value, or is ``true`` if there is no next word or that word starts
+    with a dash. Other words are ignored. If a flag is repeated, the last value wins.
     """
     variables: dict[str, str] = {}
     remaining = list(words)

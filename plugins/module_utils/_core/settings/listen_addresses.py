@@ -19,7 +19,11 @@ Address = t.Tuple[str, int]
 
 
 def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Address, ...]:
-    """Return the hosts and ports on which the server listens, or which its container publishes."""
+    """Return the ``(host, port)`` pairs that a server occupies on its host.
+
+    If ``unit`` has ``--publish`` options, these are the published addresses, and ``environment`` is ignored. Otherwise
+    they come from all ``ETCD_LISTEN_*`` URLs that have a host and a port.
+    """
     published = _PUBLISHED.findall(unit)
     if published:
         return tuple((host.strip("[]"), int(port)) for host, port in published)
@@ -33,7 +37,7 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
 
 
 def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[str, ...]:
-    """Return the names of the settings, such as ``listen-metrics-urls``, whose host or port equals ``text``."""
+    """Return the ``ETCD_LISTEN_*`` settings with a URL whose host or port equals ``text``, as flag names."""
     return tuple(
         name[len("ETCD_") :].lower().replace("_", "-")
         for name in environment
@@ -42,9 +46,10 @@ def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[
 
 
 def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[str]) -> tuple[str, ...]:
-    """Return the IP addresses to listen on that no interface of the host has, except loopback and wildcard addresses.
+    """Return the distinct IP addresses in ``addresses`` that are not among the host's ``assigned`` addresses.
 
-    ``assigned`` are the host's addresses. If they are unknown, ``assigned`` and the result are empty.
+    Host names, loopback addresses and wildcard addresses are skipped. An empty ``assigned`` means that the host's
+    addresses are unknown, and the result is then empty.
     """
     specific = [
         str(ip) for ip in (parse_ip(host) for host, _port in addresses) if ip is not None and not ip.is_unspecified
@@ -55,7 +60,7 @@ def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[
 def port_conflicts(
     addresses: t.Iterable[Address], listeners: t.Iterable[Listener], *, service: str, proxy: bool = True
 ) -> tuple[str, ...]:
-    """Return a message for each port in ``addresses`` on which another process already listens.
+    """Return a message for each port in ``addresses`` on which another process listens at an overlapping address.
 
     The service itself is not a conflict. Neither is its proxy if ``proxy`` is true, which means that the collection has
     set up the proxy and stops it before the server starts.

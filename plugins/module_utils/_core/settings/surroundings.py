@@ -82,7 +82,13 @@ def directives(unit: str) -> dict[str, list[str]]:
 def unit_directives(unit: str) -> dict[str, list[str]]:
     """Return the directives of a unit that do more than run etcd, such as limits, dependencies and hooks.
 
-    Commands are returned without their arguments, which may contain secrets.
+    List values are split into words, and commands are reduced to their executables, because arguments may contain
+    secrets. The following are omitted, as are directives that have no value left:
+
+    * Directives that the collection's unit replaces, such as ``User``, ``Restart``, ``Environment`` and sandboxing.
+    * An ``ExecStart`` that runs etcd, a container engine, or a wrapper such as a shell.
+    * Other commands that only use routine programs such as ``mkdir`` or ``docker``.
+    * Routine values, such as ``no``, standard targets and the services of container engines.
     """
     found: dict[str, list[str]] = {}
     for name, values in directives(unit).items():
@@ -104,9 +110,10 @@ def unit_directives(unit: str) -> dict[str, list[str]]:
 
 
 def _program_to_keep(command: str) -> list[str]:
-    """Return the executable of a hook as a list, or an empty list if the hook only prepares directories or containers.
+    """Return the executable of a hook in a list, or an empty list if the hook only runs routine programs.
 
-    A leading ``env`` is skipped. For ``sh -c``, every command of the script is examined.
+    Routine programs match ``_PREPARING``, such as ``mkdir``, ``chown``, ``docker`` and ``sleep``. A leading ``env`` is
+    skipped. For ``sh -c``, the result is the shell unless every command of the script is routine.
     """
     words = _without_env(command.split())
     programs = words[:1]
@@ -117,7 +124,7 @@ def _program_to_keep(command: str) -> list[str]:
 
 
 def _without_env(words: list[str]) -> list[str]:
-    """Return the words of a command without a leading ``env`` that only looks up the program."""
+    """Drop a leading ``env`` from a command if a program follows directly, and not an option or an assignment."""
     is_lookup = len(words) > 1 and posixpath.basename(words[0]) == "env" and _PATH_OR_NAME.match(words[1])
     return words[1:] if is_lookup else words
 
@@ -137,9 +144,13 @@ def container_directives(container: t.Mapping[str, t.Any]) -> dict[str, list[str
 def process_directives(
     environment: t.Mapping[str, str], outputs: t.Sequence[str], processors: int
 ) -> dict[str, list[str]]:
-    """Return the Go runtime variables and the log files of a process as systemd directives.
+    """Return selected variables and the log files of a process as systemd directives.
 
-    :param outputs: the paths that standard output and standard error are connected to.
+    ``Environment`` has the non-empty Go runtime variables, ``SSL_CERT_DIR``, ``SSL_CERT_FILE`` and ``TZ``.
+    ``StandardOutput`` and ``StandardError`` are ``append:PATH``. Directives without a value are omitted.
+
+    :param outputs: the targets of standard output and standard error. Only absolute paths outside ``/dev`` and
+        ``/proc`` count as log files.
     :param processors: the number of CPUs. ``GOMAXPROCS`` is omitted if it has this value, which is its default.
     """
     variables = [
@@ -175,6 +186,9 @@ def lost_directives(before: Directives, after: Directives) -> dict[str, tuple[st
 
 
 def _is_lower(limit: str, before: str) -> bool:
-    """Return whether ``limit`` is a lower number than ``before``. For ``SOFT:HARD``, compare the hard limits."""
+    """Return whether ``limit`` is a number, and ``before`` is a higher number or ``infinity``.
+
+    For ``SOFT:HARD``, compare the hard limits. Values with a unit, such as ``2G``, return false.
+    """
     now, then = (text.rpartition(":")[2] for text in (limit, before))
     return now.isdigit() and (then == "infinity" or (then.isdigit() and int(now) < int(then)))

@@ -45,15 +45,19 @@ def digest(unit: str) -> str:
 def unit_drift(
     desired: str, written: str | None, service: ObservedService, process: ObservedProcess, *, interrupted: bool
 ) -> tuple[Change, ...]:
-    """Return a change if the process was not started by the desired unit although the digests match, else ``()``.
+    """Return a change if the process needs a restart for a reason that the digests do not show, else ``()``.
 
-    There are three cases:
+    ``written`` is the unit on the host. It is compared with ``desired`` without comments and without the lines that
+    require no restart. The first case that applies decides:
 
-    * The unit was edited by hand, and the server was then restarted.
-    * An update has corrected the unit, but was ``interrupted`` before the restart.
-    * The unit has passed the machine's proxy variables to the process.
+    1. The process has the machine's proxy variables: return a ``proxy`` change.
+    2. The time at which the unit was written (``service.defined``) is unknown: return ``()``.
+    3. The units differ, and the process started after the unit was written: return a ``unit`` change. The unit was
+       edited by hand, and the server was then restarted.
+    4. The units are equal, the process started before the unit was written, and an update was ``interrupted``: return a
+       ``unit`` change. The update has corrected the unit, but has not restarted the server.
 
-    ``written`` is the unit on the host. Start times are only accurate to a second.
+    Start times are only accurate to a second.
     """
     if process.proxy:
         return (Change("proxy", process.proxy, None),)
@@ -65,10 +69,11 @@ def unit_drift(
 
 
 def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
-    """Return a change for each directive that differs between the unit on the host and the desired unit.
+    """Return a change for each directive that differs between the ``written`` unit on the host and the desired unit.
 
-    The values of commands and variables are omitted, because users may have put secrets into them. The result is never
-    empty: if all directives are equal, it reports a different order.
+    If there is no written unit, the only change is that the unit is written. The values of commands, variables and
+    comments are omitted, because users may have put secrets into them. The result is never empty: if all directives are
+    equal, it reports a different order.
     """
     if not written:
         return (Change("unit", None, "written"),)
@@ -99,10 +104,12 @@ def _directives(unit: str) -> dict[str, str]:
 
 
 def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[str, ...]:
-    """Return the names of the variables and directives with which a drop-in changes how etcd starts.
+    """Return the distinct names of the variables and directives with which a drop-in changes how etcd starts.
 
-    These are the ``ETCD_*`` and ``QUORUM_*`` variables that the drop-in sets, and the directives that replace the
-    command, unset such variables, or load them from a file. ``read`` returns the content of a file.
+    * The ``ETCD_*`` and ``QUORUM_*`` variables that ``Environment`` sets, except for ``UNMANAGED_VARIABLES``.
+    * ``ExecStart``, if the drop-in sets a command.
+    * ``UnsetEnvironment``, if it names a variable with one of these prefixes.
+    * ``EnvironmentFile``, if the file sets a variable with one of these prefixes. ``read`` returns a file's content.
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in directives(drop_in).items() for value in values]:
@@ -155,9 +162,9 @@ def conflicting_drop_ins(
 ) -> list[str]:
     """Describe each drop-in that keeps the unit from starting the desired server, such as ``FILE has ExecStart``.
 
-    ``drop_ins`` has the result of ``start_overrides`` for each file. Variables in ``environment`` do not conflict,
-    because the environment file takes precedence. No variable conflicts for a container, which receives only the
-    variables on its command line.
+    ``drop_ins`` has the result of ``start_overrides`` for each file. ``ExecStart`` always conflicts. Nothing else
+    conflicts if the ``desired`` unit runs a container, which receives only the variables on its command line. Otherwise
+    every override conflicts, except for variables in ``environment``, because the environment file takes precedence.
     """
     contained = in_container(desired)
     return [

@@ -60,7 +60,7 @@ def compute_checksum(entries: t.Mapping[str, bytes]) -> str:
 
 
 def read_identity(archive: str | t.BinaryIO) -> ToolIdentity | None:
-    """Read the identity of a tool. Return ``None`` if the archive is missing or damaged."""
+    """Return the version and the checksum of a host tool's zip archive, or ``None`` if it is missing or damaged."""
     try:
         with zipfile.ZipFile(archive) as opened:
             entries = {name: opened.read(name) for name in opened.namelist()}

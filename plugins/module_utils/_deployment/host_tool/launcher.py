@@ -67,9 +67,15 @@ class DrainCommand:
         return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
 
     def missing(self) -> bool:
-        """Return whether a part of the command is missing, outdated, or open to changes by another user.
+        """Return whether the drain command must be written again.
 
-        Return false if the controller has not requested a host tool, or if this user may not read the files.
+        Return false if the controller has not requested a host tool, or if this user may not read the files. Otherwise
+        return true in any of these cases:
+
+        * The script or its options file is missing or invalid, or another user can change it.
+        * The script is outdated or not executable, or the path of its interpreter is not stable.
+        * A desired option differs from the stored options. Additional stored options are ignored.
+        * The link does not exist, or the host tool is not current.
         """
         if not self._tool.is_requested:
             return False

@@ -129,7 +129,7 @@ def unpack(archive: str, into: str, top: str, names: t.Sequence[str]) -> dict[st
 
     All other entries are ignored, and so are the owners and modes in the archive.
 
-    :raises ReleaseError: the archive is corrupt, or a file is missing, duplicate, not a regular file or too large.
+    :raises ReleaseError: the archive is corrupt, or a file is missing, duplicate, not regular, empty or too large.
     """
     os.mkdir(into, 0o700)
     members = {f"{top}/{name}": name for name in names}

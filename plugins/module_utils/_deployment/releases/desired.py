@@ -119,9 +119,12 @@ def desired_release(
 ) -> DesiredRelease:
     """Validate the module's options and return the desired release. ``machine`` is the output of ``uname -m``.
 
-    Paths and checksums are normalized, and ``arch`` defaults to the architecture of ``machine``.
+    Paths, sources and checksums are normalized, and ``arch`` defaults to the architecture of ``machine``. ``runs_here``
+    is true if the release is for that architecture.
 
-    :raises InvalidInput: an option is not valid. The message lists all problems.
+    :raises InvalidInput: the version is not exact, ``dest`` or ``cache`` is relative, ``dest`` is the root directory,
+        there is no source, a source is neither ``go`` nor a supported URL, or ``arch`` or a checksum is malformed. The
+        message lists all problems.
     """
     errors: list[str] = []
     parsed = Version.parse_or_none(version)
@@ -167,7 +170,12 @@ def _is_url(source: str) -> bool:
 
 
 def _parse_checksums(checksums: t.Mapping[str, t.Any]) -> tuple[dict[str, dict[str, str]], list[str]]:
-    """Return the checksums as lowercase digits without a ``sha256:`` prefix, and a list of error messages."""
+    """Normalize ``{version: {architecture: checksum}}``, and return the result and a list of error messages.
+
+    Versions lose a leading ``v``, and checksums become lowercase digits without a ``sha256:`` prefix. An invalid
+    version, or a value that is not a mapping, is reported and omitted. An invalid checksum is reported but stays in the
+    result.
+    """
     result: dict[str, dict[str, str]] = {}
     errors: list[str] = []
     for version, arches in checksums.items():

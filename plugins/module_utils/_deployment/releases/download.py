@@ -97,7 +97,11 @@ class UrlFetcher:
             raise ReleaseError(f"ended after {got} of {length} bytes")
 
     def _open(self, url: str, headers: dict[str, str] | None = None) -> tuple[t.Any, int | None]:
-        """Open a URL, and return the response and its length in bytes, or ``None`` if the length is unknown."""
+        """Open a URL, and return the response and its length in bytes, or ``None`` if the length is unknown.
+
+        A ``file`` URL opens the local file. Any other URL is requested with ``headers``, following safe redirects, with
+        one timeout for the whole call.
+        """
         parts = urllib.parse.urlsplit(url)
         if parts.scheme == "file":
             return _open_file(urllib.parse.unquote(parts.path))
@@ -131,7 +135,11 @@ class UrlFetcher:
         raise ReleaseError(f"redirects more than {_MAX_REDIRECTS} times")
 
     def _failed(self, error: BaseException) -> ReleaseError:
-        """Convert an HTTP, network or file error to a ``ReleaseError`` as described for ``read``."""
+        """Convert an HTTP, network or file error to a ``ReleaseError`` with the status, the timeout or the reason.
+
+        The detail ``missing`` is true for HTTP 404 and 410 and for a file that does not exist. For an HTTP error, the
+        response is closed, and the detail ``challenge`` has its ``WWW-Authenticate`` header.
+        """
         if isinstance(error, urllib.error.HTTPError):
             error.close()
             missing, challenge = error.code in (404, 410), error.headers.get("WWW-Authenticate", "")

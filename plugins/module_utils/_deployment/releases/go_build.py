@@ -147,9 +147,10 @@ class GoBuilder:
         return max(toolchains, key=operator.attrgetter("version"), default=None)
 
     def _proxies(self, installed: _Go | None, workdir: str) -> list[str]:
-        """Return the module proxy URLs in ``GOPROXY``, taken from the environment, Go's settings or Go's default.
+        """Return the module proxy URLs in ``GOPROXY``, without ``direct`` and without the entries from ``off`` on.
 
-        ``direct`` is skipped, and the list ends at ``off``.
+        The setting comes from the environment, else from ``go env`` of the ``installed`` Go, else it is Go's default
+        proxy.
 
         :raises ReleaseError: the setting contains no proxy.
         """
@@ -170,9 +171,10 @@ class GoBuilder:
         return urls
 
     def _find_version(self, version: Version, proxies: list[str]) -> tuple[list[str], Version]:
-        """Find the first proxy that has this etcd version.
+        """Find the first proxy that serves the ``go.mod`` of this etcd version.
 
-        Return the list of proxies from that proxy on, and the Go version that the build needs.
+        Return the list of proxies from that proxy on, and the Go version that the build needs: the version in
+        ``go.mod``, but at least 1.21.
 
         :raises ReleaseError: no proxy has the version.
         """
@@ -194,10 +196,15 @@ class GoBuilder:
     def _choose_go(self, installed: _Go | None, needs: Version, proxies: list[str], workdir: str) -> _Go:
         """Return the Go to build with, and download the pinned toolchain if necessary.
 
-        An installed Go that is new enough is preferred, then the pinned toolchain. If that toolchain is too old or
-        unavailable, an installed Go that can download a newer toolchain by itself is used.
+        The first choice that applies is returned:
 
-        :raises ReleaseError: no usable Go is installed, and no toolchain can be downloaded.
+        1. The ``installed`` Go, if it has at least the version ``needs``.
+        2. An installed Go 1.21 or newer, which downloads a newer toolchain by itself, if the pinned toolchain is older
+           than ``needs`` or does not exist for this machine.
+        3. The pinned toolchain, even if it is older than ``needs``.
+        4. An installed Go 1.21 or newer, if the pinned toolchain cannot be fetched.
+
+        :raises ReleaseError: no choice applies.
         """
         if installed is not None and installed.version >= needs:
             return installed

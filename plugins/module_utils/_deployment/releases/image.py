@@ -141,10 +141,12 @@ def desired_image(
 ) -> DesiredImage:
     """Validate the module's options and return the desired image. The default source is the image's name.
 
-    A ``file://`` source becomes a path, and a source without a tag takes the tag of ``name``. A leading ``v`` is
-    removed from ``version``.
+    A ``file://`` source becomes a path, a ``controller://`` source stays a string, and any other source is an image
+    name whose tag defaults to the tag of ``name``. ``registries`` maps host names to the settings ``ca`` and
+    ``insecure``. A leading ``v`` is removed from ``version``.
 
-    :raises InvalidInput: an option is not valid. The message lists all problems.
+    :raises InvalidInput: the name, a source or a registry entry is malformed, or ``timeout`` is not positive. The
+        message lists all problems.
     """
     errors: list[str] = []
     parsed: ImageName | None = None
@@ -182,10 +184,11 @@ def desired_image(
 def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_mode: bool = False) -> InstallResult:
     """Pull or load the desired image, unless the engine already has an image of that name that passes verification.
 
-    In check mode, nothing is installed, and ``fetcher`` only checks whether the sources have the image.
-
     The sources are tried in order, and the first image that has the desired digest and etcd version is tagged with the
     desired name. A pull also installs the CA certificate that is configured for its registry.
+
+    In check mode, nothing is installed and the engine may be missing. The first source that does not certainly lack the
+    image counts as a success, for which ``fetcher`` asks the registries.
 
     :raises ReleaseError: the engine is not installed, or all sources failed. ``details["attempts"]`` has the reasons.
     :raises OnController: the next source is on the controller.
@@ -246,9 +249,9 @@ def _install(source: ImageName | str, desired: DesiredImage, engine: Engine) -> 
 
 
 def _check_source(source: ImageName | str, desired: DesiredImage, fetcher: UrlFetcher) -> str:
-    """Raise ``_SourceFailed`` if a source certainly lacks the image.
+    """Raise ``_SourceFailed`` if the archive ``source`` does not exist, or the registry reports the image as missing.
 
-    Otherwise return an empty string, as the ID is unknown.
+    Otherwise return an empty string, because the image ID is unknown without fetching the image.
     """
     if isinstance(source, str):
         if not os.path.isfile(source):
@@ -353,9 +356,10 @@ def _tag(image: str, name: ImageName, engine: Engine) -> None:
 def install_registry_ca(registry: str, ca: str, directory: str) -> None:
     """Install the CA certificate of an image registry in an engine's certificate ``directory``.
 
-    The engine reads that directory for each pull. ``ca`` is PEM content or the path of a file.
+    The file ``REGISTRY/quorum-etcd.crt`` is written only if its content differs. The engine reads that directory for
+    each pull. ``ca`` is PEM content or the path of a file.
 
-    :raises ReleaseError: the certificate cannot be read or written.
+    :raises ReleaseError: the certificate cannot be read or written, or is not ASCII.
     """
     path = os.path.join(directory, registry, _CA_FILE)
     try:

@@ -78,9 +78,13 @@ class InstallResult:
 
 
 def installed_release(dest: str) -> Release | None:
-    """Return the release in ``dest``, or ``None`` if it is missing, untrusted or does not match its manifest.
+    """Return the release that the manifest in ``dest`` describes, or ``None`` if the release is missing or not intact.
 
-    The checksums of all binaries are verified, which takes 0.1 s for the 60 MB of etcd 3.6.
+    The manifest must list all binaries of its version. Each listed file must be a regular file that everyone can read
+    and execute, and must have its listed checksum. If this process is root, no other user may be able to change an
+    entry of ``dest``.
+
+    Verifying the checksums takes 0.1 s for the 60 MB of etcd 3.6.
     """
     try:
         if os.geteuid() == 0 and any(is_changeable(os.path.join(dest, name)) for name in os.listdir(dest)):
@@ -161,10 +165,11 @@ def ensure(
 def _make_trusted_parent(dest: str, service_user: str) -> None:
     """Create the parent of ``dest``, where releases are unpacked and run, and make it writable by root only.
 
-    The owner and mode are only changed if this process is root.
+    The owner and mode are changed only if this process is root, and another user can change the path to the lock file
+    in that directory.
 
-    :raises Refused: a user other than ``service_user`` owns the parent, or another user can change a directory above
-        it.
+    :raises Refused: a user other than root and ``service_user`` owns the parent, or another user can change a directory
+        above it.
     """
 
     def protect() -> None:

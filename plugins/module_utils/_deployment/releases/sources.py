@@ -144,7 +144,7 @@ class SourceSearch:
         )
 
     def _sources(self) -> t.Iterator[tuple[str, _FetchFunction]]:
-        """Yield the display name and the fetch function of each source, starting with the cache."""
+        """Yield the display name and the fetch function of the cache, if there is a cache, and then of each source."""
         if self._desired.cache:
             yield self._desired.cache, self._from_cache
         for source in self._desired.sources:
@@ -156,7 +156,9 @@ class SourceSearch:
     def _from_cache(self, workdir: str) -> _Fetched:
         """Verify the release's archive in the cache, and unpack it into ``workdir`` unless that is an empty string.
 
-        A downloaded archive is tried first, and then a built archive if ``go`` is one of the sources.
+        A downloaded archive is tried first, with the pinned checksum or else the checksum in the cache's
+        ``SHA256SUMS``. If ``go`` is one of the sources, a built archive is tried next, always with the checksum in its
+        ``SHA256SUMS``.
 
         :raises ReleaseError: the cache has no archive that passes verification.
         """
@@ -247,7 +249,10 @@ class SourceSearch:
         return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
 
     def _warn_if_not_pinned(self, source: str) -> None:
-        """Add a warning if the checksum comes from the same source as the archive, and so only detects corruption."""
+        """Add a warning unless the archive's checksum is pinned. The warning is stronger for an ``http:`` source.
+
+        A checksum that comes from the same source as the archive only detects corruption.
+        """
         if self._pinned_checksum():
             return
         risk = "Whoever controls that source can replace both files."

@@ -62,8 +62,11 @@ class DnsService(SystemdService):
 def hold_queries(addresses: t.Iterable[str], port: int) -> t.Iterator[None]:
     """Hold the UDP queries to a DNS server while the block restarts it, and forward them over TCP once it is back.
 
-    This binds a second socket to each address. The newest socket at an address receives the packets: first the socket
-    of this function, then the socket of the restarted server.
+    This binds a second socket to each address, and skips addresses at which that fails. The newest socket at an address
+    receives the packets: first the socket of this function, then the socket of the restarted server.
+
+    The block starts after a short pause for the queries in flight. Leaving the block waits until the held queries are
+    answered or have timed out.
     """
     with contextlib.ExitStack() as stack:
         sockets = [
@@ -117,7 +120,12 @@ def _receive(sock: socket.socket, pool: concurrent.futures.ThreadPoolExecutor, r
 
 
 def _forward_query(sock: socket.socket, query: bytes, client: t.Any, deadline: float) -> None:
-    """Forward a UDP query to the local server over TCP, retrying until ``deadline``, and send the answer back."""
+    """Forward a UDP query to the local server over TCP, and send the answer back to ``client``.
+
+    The server has the address of ``sock``, or loopback if that is a wildcard address. Failures are retried until the
+    monotonic ``deadline``, and the query is then dropped. An answer over 512 bytes is replaced with a truncated
+    response, which makes the client ask again over TCP.
+    """
     host, port = sock.getsockname()[:2]
     server = ({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host), port)
     while time.monotonic() < deadline:
@@ -230,8 +238,12 @@ class Dnsmasq:
     ) -> Result:
         """Write ``text`` to the managed file of every dnsmasq that serves on this host, and restart it if necessary.
 
-        Nothing is written if the role has installed the service (``own`` in the result), or if there is no dnsmasq
-        (``units`` is empty). An enabled dnsmasq that is down is started first. Check mode only reports the result.
+        1. If the role has installed the service, do nothing and return a result with ``own``.
+        2. Start an enabled dnsmasq service that is down. In that case, check mode reports a change without further
+           checks.
+        3. Update each dnsmasq service that listens on the DNS port, or whose last update was interrupted. Check mode
+           only reports the result.
+        4. If there is no such service, only check that a dedicated dnsmasq could be installed. ``units`` is then empty.
 
         :param listen: the addresses that a dedicated dnsmasq would listen on in addition to loopback. Empty means all.
         :param accepted: is called before the restart, once dnsmasq has accepted the text.
@@ -263,9 +275,10 @@ class Dnsmasq:
         return self._apply(text, chosen, accepted, check_mode)
 
     def remove(self, *, check_mode: bool = False) -> Result:
-        """Remove the managed file, and restart each dnsmasq that has read it.
+        """Remove the managed file, and restart each dnsmasq that has read it or whose last update was interrupted.
 
-        The file in ``/etc/dnsmasq.d`` is removed even if no dnsmasq is running. Check mode only reports the result.
+        The file in ``/etc/dnsmasq.d`` is removed even if no dnsmasq is running. There is no check for running members.
+        ``own`` in the result says whether the role has installed the service. Check mode only reports the result.
 
         :raises Refused: dnsmasq does not start without the file, so the file was restored.
         """
@@ -311,9 +324,11 @@ class Dnsmasq:
         return servers
 
     def _path(self, arguments: t.Sequence[str]) -> str:
-        """Return the path for the managed file in the first configuration directory of a dnsmasq with these arguments.
+        """Return the path for the managed file of a dnsmasq with these arguments, or an empty string if there is none.
 
-        Return an empty string if that dnsmasq reads no existing directory.
+        The file is in the first configuration directory that exists: from ``--conf-dir``, or else from ``conf-dir`` in
+        the files that ``--conf-file`` names (by default ``/etc/dnsmasq.conf``). Its name is ``quorum-etcd`` with the
+        first extension that the option includes, or with ``.conf``.
         """
         parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
         parser.add_argument("-7", "--conf-dir", action="append", default=[])
@@ -344,9 +359,10 @@ class Dnsmasq:
         return holders
 
     def _check_free(self, observed: ObservedService, holders: t.Sequence[PortHolder], listen: t.Sequence[str]) -> None:
-        """Check that a dedicated dnsmasq could be installed.
+        """Check that a dedicated dnsmasq could be installed and listen on loopback and ``listen`` (empty means all).
 
-        :raises Refused: a service with the same name exists, or another process listens on a needed address.
+        :raises Refused: the service is running or its unit file exists, or one of the ``holders`` of the DNS port
+            listens on an address that dnsmasq needs.
         """
         unit = f"{self.service.name}.service"
         if observed.main_pid or os.path.lexists(self.service.path):
@@ -375,10 +391,12 @@ class Dnsmasq:
     ) -> Result:
         """Give the managed file of each server the content ``text``, and restart the servers whose file changes.
 
-        An empty ``text`` removes the file, and an interrupted change is repeated. Return the units and the last file
-        that changed. Check mode only reports the result.
+        An empty ``text`` removes the file, and an interrupted change is repeated. Return the units of all ``servers``,
+        and the path and contents of the last file that changed. Check mode only reports the result.
 
-        :raises Refused: running members would lose their records, or a server rejects the file or does not start.
+        :param accepted: is called before the restarts, once dnsmasq has accepted the text.
+        :raises Refused: a non-empty ``text`` would remove the records of running members (also in check mode), or a
+            server rejects the file or does not start.
         """
         units = tuple(server.unit for server in servers if server.unit)
         result = Result(units=units)
@@ -398,10 +416,12 @@ class Dnsmasq:
     def _replace(self, path: str, text: str, readers: t.Sequence[Server], accepted: t.Callable[[], object]) -> None:
         """Replace the managed file, and restart the servers that read it. An empty ``text`` removes the file.
 
-        The new content is checked with ``dnsmasq --test``, and ``accepted`` is called before the restarts. The previous
-        content stays in a hidden file until all servers have restarted.
+        The new content is checked with ``dnsmasq --test``, alone and then with each server's configuration, and
+        ``accepted`` is called before the restarts. The previous content stays in a hidden file until all servers have
+        restarted. If an interrupted run has left that file behind, its content counts as the previous content.
 
-        :raises Refused: a server rejects the file or does not start. The previous content was restored.
+        :raises Refused: a server rejects the file or does not start. The previous content was restored, and the servers
+            that had been restarted were restarted again.
         """
         kept = _previous(path)
         previous = read_text(kept if _is_pending(path) else path)
@@ -509,12 +529,16 @@ def verify_text(run: RunCommand, path: str, text: str, readers: t.Iterable[tuple
 def refuse_lost_members(before: str, after: str, path: str) -> None:
     """Refuse a configuration change that would remove the DNS records of members that may still be running.
 
-    Such members may belong to another inventory, and need the records to find each other. The peer port of each member
-    that would lose its record is probed. Only a refused connection proves that the member is not running. A member that
-    does not respond may be behind a firewall. Its records are still removed if other members of its cluster keep
-    theirs, because the member was then removed from this inventory.
+    Such members may belong to another inventory, and need the records to find each other. A member loses its record if
+    ``before`` has a server SRV record for it, and ``after`` has neither its name nor its address. The peer port of each
+    such member is probed over TCP:
 
-    :param path: the file that contains the records.
+    * If the connection is accepted, the member is running, and the change is refused.
+    * If the connection is refused, the member is not running, and its record may be removed.
+    * Any other failure may be caused by a firewall. The change is refused unless other members of the same cluster have
+      records in ``after``, which means that the member was removed from this inventory.
+
+    :param path: the file that contains the records, for the error message.
     :raises Refused: a member that would lose its record is running, or may be running in an unknown cluster.
     """
     kept = set(re.split(r"[\s,]+", after))
@@ -555,8 +579,9 @@ def _service_without_tls(service: str) -> str:
 def conflicting_address(addresses: t.Iterable[str], listen: t.Sequence[str]) -> str:
     """Return the first of the used ``addresses`` that a new dnsmasq would need, or an empty string.
 
-    dnsmasq listens on 127.0.0.1, ::1 and ``listen``, or on all addresses if ``listen`` is empty. Other loopback
-    addresses, such as the addresses of systemd-resolved, do not conflict.
+    Wildcard addresses, 127.0.0.1, ::1 and the addresses in ``listen`` always conflict. If ``listen`` is empty, dnsmasq
+    listens on all addresses, so every address outside loopback conflicts too. Other loopback addresses, such as the
+    addresses of systemd-resolved, do not conflict.
     """
     needed = [parse_ip(address) for address in ("127.0.0.1", "::1", *listen)]
     for address in addresses:

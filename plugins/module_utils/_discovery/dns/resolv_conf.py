@@ -106,7 +106,7 @@ _BY_OWNER = {
 def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) -> str:
     """Return the name of the program that generates a resolv.conf, or an empty string if none is recognized.
 
-    The program is recognized by the link target, by a comment in ``text``, or as a running DHCP client.
+    The link target decides first, then a comment in ``text``, and last whether a known DHCP client is running.
 
     :param target: the target of the file, if it is a symbolic link.
     """
@@ -120,9 +120,10 @@ def detect_owner(target: str, text: str, is_running: t.Callable[[str], bool]) ->
 
 
 def advice_for(owner: str, path: str, *, was_link: bool) -> list[str]:
-    """Return a list with a warning if the user must keep ``owner`` from rewriting resolv.conf, otherwise ``[]``.
+    """Return a list with a warning that ``owner`` may overwrite resolv.conf, and with advice if there is any.
 
-    :param was_link: the file was a symbolic link to a file of ``owner``.
+    Return ``[]`` if there is no owner, or if the file ``was_link`` and the owner leaves a regular file alone, as
+    systemd-resolved, resolvconf, connman and netconfig do.
     """
     if not owner or (was_link and owner in _RESPECTS_FILES):
         return []
@@ -197,7 +198,14 @@ class ResolvConf:
         self._unfinished = self._at(UNFINISHED)
 
     def observe(self) -> State:
-        """Return the state of resolv.conf and of the saved previous file, without queries or changes."""
+        """Return the state of resolv.conf and of the saved previous file, without queries or changes.
+
+        ``previous`` and ``owner`` describe the original file: the saved file if resolv.conf is managed, and otherwise
+        resolv.conf itself. If the saved file is missing or empty, ``previous`` has the current settings.
+
+        ``verified`` is the last managed content that passed verification. It comes from the marker file during an
+        unfinished update, is otherwise the current content, and is empty if resolv.conf is not managed.
+        """
         text = read_text(self._path)
         managed = is_managed(text)
         saved = self._saved_path()
@@ -234,13 +242,14 @@ class ResolvConf:
     ) -> Changed:
         """Write a resolv.conf with these nameservers, and roll back if the host then fails to resolve ``verify_names``.
 
-        The nameservers are queried first. The original file is saved, and the program that generates it is kept from
-        overwriting the new file. Return the content before and after, with warnings. Check mode sends no queries and
-        changes nothing.
+        Nothing is queried or changed in check mode, or if the file already has the desired content and the state
+        ``is_settled``. Otherwise the nameservers are queried first. The original file is saved, and the program that
+        generates it is kept from overwriting the new file. Return whether anything changed, and the content before and
+        after, with warnings.
 
         :param search: the search domains. ``None`` keeps the domains of the previous file.
         :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
-        :param fallback: append the nameservers of the previous file.
+        :param fallback: append the previous file's nameservers on other hosts.
         :param timeout: the timeout of one query, in seconds.
         :raises InvalidInput: no nameserver is given, a nameserver is not an IP address, or a search domain or option is
             not a single word.
@@ -261,11 +270,13 @@ class ResolvConf:
             return Changed(True, state.text, text, tuple(warnings))
 
     def restore(self, *, check_mode: bool = False) -> Changed:
-        """Restore the previous file, and let its owner write it again.
+        """Restore the previous file, and remove the overrides that keep its owner from writing it.
 
-        Return whether anything changed, and the content before and after. Check mode changes nothing.
+        There is a change if resolv.conf is managed, an update is unfinished, or an override is installed. A resolv.conf
+        that is not managed keeps its content. Return whether anything changed, and the content before and after. Check
+        mode changes nothing.
 
-        :raises Refused: the previous file is missing, or a file cannot be written.
+        :raises Refused: resolv.conf is managed but the previous file is missing, or a file cannot be written.
         """
         with self._locked(check_mode):
             state = self.observe()
@@ -283,11 +294,14 @@ class ResolvConf:
     # steps
 
     def _apply(self, text: str, state: State, verify_names: t.Sequence[str], timeout: float) -> list[str]:
-        """Save the previous file, keep its owner from overwriting it, write ``text``, and verify name resolution.
+        """Write ``text`` to resolv.conf and verify name resolution, while the update is marked as unfinished.
 
-        Return warnings. If a step fails, roll back and raise the error.
+        1. Save the current file, unless it is already managed.
+        2. Keep its owner from overwriting it, unless the state ``is_settled``. Return the warnings of this step.
+        3. Write ``text`` if it differs.
+        4. Resolve ``verify_names`` through the C library, within twice the ``timeout``.
 
-        The update is marked as unfinished meanwhile.
+        If a step fails, roll back and raise the error.
 
         :raises NoResolution: the host cannot resolve ``verify_names`` with the new file.
         """
@@ -321,7 +335,10 @@ class ResolvConf:
     def _restore(self, state: State, overrides: t.Sequence[Override]) -> None:
         """Restore the previous file and remove the overrides, while the update is marked as unfinished.
 
-        :raises Refused: a file cannot be changed. The marker then stays, unless it is new and resolv.conf is unchanged.
+        If ``state`` is neither managed nor unfinished, only the overrides are removed.
+
+        :raises Refused: a file cannot be changed. The marker then stays, unless it is new and restoring the previous
+            file has failed without changing resolv.conf.
         """
         self._mark_unfinished(state)
         try:
@@ -430,7 +447,8 @@ class ResolvConf:
     def _override_owner(self, owner: str) -> list[str]:
         """Install the override that keeps ``owner`` from rewriting resolv.conf, and reload the program.
 
-        Return a warning if the user must configure the program, or if the reload has failed.
+        Return a list with a warning if the reload has failed. If there is no override for this owner, change nothing
+        and return the result of ``advice_for``, which may ask the user to configure the program.
         """
         override = self._override_for(owner)
         if override is None:
@@ -468,7 +486,9 @@ class ResolvConf:
     def _upstream(self, previous: Content, text: str) -> tuple[str, ...]:
         """Return the previous nameservers on other hosts, including the servers behind systemd-resolved's stub.
 
-        If systemd-resolved no longer has any nameservers, use the nameservers in ``text``, the current file.
+        The nameservers come from the comment in which ``text``, the current file, has recorded the stub's nameservers,
+        or else from ``previous``. If they include the stub, systemd-resolved's own nameservers are added or, if it has
+        none, the nameservers in ``text``. Duplicates are removed.
         """
         addresses = stub_nameservers(text) or previous.nameservers
         if any(address in STUBS for address in addresses):
@@ -488,9 +508,10 @@ class ResolvConf:
         return is_managed(read_text(self._path))
 
     def _saved_path(self) -> str:
-        """Return the path of the saved original file, which the collection's first release named differently.
+        """Return the path of the saved original file, which is normally ``resolv.conf.previous``.
 
-        The old name also applies if a later release has saved the first release's managed file as the previous file.
+        The collection's first release used ``resolv.conf.former``. That path is returned if it exists, and resolv.conf
+        or ``resolv.conf.previous`` begins with the first release's marker comment.
         """
         first = self._at(FIRST_PREVIOUS)
         by_first = any(read_text(path).startswith(FIRST_MARK) for path in (self._path, self._previous))
@@ -544,7 +565,8 @@ def _target(path: str) -> str:
 def _previous_text(path: str) -> str | None:
     """Return the content of the saved previous file.
 
-    The result is an empty string if the host had no resolv.conf, and ``None`` if nothing usable is saved.
+    The result is an empty string if the file records that the host had no resolv.conf. It is ``None`` if the file does
+    not exist, or is itself a managed file.
     """
     text = read_text(path)
     if not os.path.lexists(path) or is_managed(text):

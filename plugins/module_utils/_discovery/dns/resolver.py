@@ -119,7 +119,8 @@ class Resolver:
     def _ask(self, name: str, kind: str, timeout: float) -> Answer:
         """Send a query, follow the CNAME records in the response, and return the records of the type ``kind``.
 
-        The answer has no rows if the name or its records do not exist.
+        The answer also has the aliases and the lowest TTL along the chain. It has no rows if the name or its records do
+        not exist, or if there are more than ``_MAX_ALIASES`` aliases.
 
         :raises DnsProblem: the response has an error code other than NXDOMAIN.
         """
@@ -299,9 +300,10 @@ class _View:
         return self
 
     def _ask(self, name: str, kind: str) -> Answer:
-        """Send a query. On failure, set ``problem`` and return an empty answer.
+        """Send a query in the time that remains, and set ``answered`` if the resolver responds, even with an error.
 
-        No query is sent after the timeout, or after a failure if the resolver has never answered.
+        On failure, return an empty answer and set ``problem``, unless that is already set. No query is sent after the
+        timeout, or after a failure if the resolver has never answered. This counts as a failure too.
         """
         silent = self.problem and not self.answered
         remaining = self._limit - time.monotonic()
@@ -377,8 +379,9 @@ def check_nameservers(
 ) -> list[str]:
     """Check that the host can use these nameservers, and return a warning for each nameserver that fails.
 
-    A nameserver must have addresses for ``verify_names``. If the host's ``current`` nameservers resolve public names,
-    it must resolve them too, which is checked by querying the NS records of the root zone.
+    A nameserver must answer, and have addresses for ``verify_names``. If any of the host's first three ``current``
+    nameservers resolves public names, it must resolve them too, which is checked by querying the NS records of the root
+    zone.
 
     :raises Refused: all nameservers have failed.
     """
@@ -396,9 +399,10 @@ def check_nameservers(
 
 
 def _nameserver_problem(resolver: Resolver, names: t.Sequence[str], public: bool, timeout: float) -> str:
-    """Return why a nameserver is unusable, or an empty string if it is usable.
+    """Return the first reason why a nameserver is unusable, or an empty string if it is usable.
 
-    The nameserver must answer, resolve ``names`` and, if ``public`` is true, resolve public names.
+    The nameserver must have an A or AAAA record for each of the ``names``. If ``public`` is true, it must also return
+    the NS records of the root zone. With neither requirement, it only has to answer a query for ``localhost``.
     """
     try:
         for name in names:

@@ -133,7 +133,8 @@ class Verdict:
     def _check_resolvers(self) -> None:
         """Record a problem if there is no resolver or no resolver answers, and a note for each resolver that failed.
 
-        Different records are a problem, or only a note if the resolvers are fallbacks for each other.
+        Differences between the resolvers' records are problems. They are only notes with ``in_order``, which means that
+        the resolvers come from resolv.conf and are fallbacks for each other.
         """
         resolvers = self._observed.resolvers
         if not resolvers:
@@ -183,10 +184,13 @@ class Verdict:
     ) -> None:
         """Match records with the expected members, and record each missing, wrong or surplus record as a problem.
 
-        ``expected`` has each member with its scheme and port. Several members may share a host.
+        ``expected`` has each member with its scheme and port. Several members may share a host. If ``expected`` is
+        empty, nothing is checked, not even for surplus records.
 
-        A server record whose host name differs only in case is also a problem. The lists ``missing``, ``surplus``,
-        ``wrong_port`` and ``wrong_scheme`` are filled too.
+        A record with a member's URL, ignoring case, is a match, but different case in a server record's host name is a
+        problem. A member without a match takes the nearest unmatched record of its host, which is added to
+        ``wrong_port`` or ``wrong_scheme``. Without such a record, the member is added to ``missing``. The remaining
+        records are added to ``surplus``.
         """
         if not expected:
             return
@@ -246,10 +250,13 @@ class Verdict:
             )
 
     def _check_hosts(self, expected: t.Sequence[Expected], own_host: str) -> None:
-        """Record problems for targets that do not resolve, have unexpected addresses, or share an address and port.
+        """Check the addresses of the records' targets, and record problems and notes.
 
-        The lists ``unresolved`` and ``wrong_addresses`` are filled too, and notes are added for unusual targets. If
-        ``own_host`` resolves to loopback on this host, its addresses in DNS are compared instead.
+        * Each server and client target is checked by ``_addresses``, which fills ``unresolved``.
+        * An expected member is a problem, and is added to ``wrong_addresses``, if its host resolves to other addresses
+          than expected. Members without expected or resolved addresses are skipped. If ``own_host`` resolves only to
+          loopback on this host, its addresses in DNS are compared instead.
+        * Server records with different targets are a problem if they resolve to the same address and port.
         """
         targets = dict.fromkeys(resolved.record.target for resolved in (*self.servers, *self.clients))
         for target in targets:
@@ -280,7 +287,9 @@ class Verdict:
     def _addresses(self, host: ResolvedHost) -> None:
         """Record a problem if a target has no address, and add the target to ``unresolved``.
 
-        Add notes if it resolves differently on this host than in DNS, is an alias, or has several addresses.
+        The lookup on this host decides if there was such a lookup, even if DNS has an address. Otherwise DNS decides.
+        Add notes if the target resolves on this host but differently or not at all in DNS, is an alias, or has several
+        addresses of the same IP version as its first address.
         """
         if not host.used:
             self.unresolved.append(host.name)
@@ -314,9 +323,12 @@ class Verdict:
             )
 
     def _check_own_url(self, own: AdvertisedHost) -> str:
-        """Return the peer URL that etcd would derive for this host from the records.
+        """Return the peer URL that etcd would derive for this host from the records, or an empty string.
 
-        If the member would not find its own record, return an empty string and record the problem.
+        This is the URL of the first server record that has the scheme and port of ``own.url``, and resolves to the same
+        first address (IPv4 preferred). Without such a record, a problem is recorded: the host's name does not resolve,
+        its record has the wrong scheme, or no record matches. The last problem is omitted if there are no server
+        records at all.
         """
         scheme, host, port = split_url(own.url)
         if not own.addresses:

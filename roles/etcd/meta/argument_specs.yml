@@ -638,8 +638,8 @@ argument_specs:
         default: 120
       etcd_shutdown_wait:
         description:
-          - The maximum time that a machine delays its shutdown until the cluster keeps its quorum without the machine's
-            member, in seconds. V(0) disables the delay.
+          - The maximum time that a machine delays its shutdown until all other voting members are healthy, in
+            seconds. V(0) disables the delay.
           - If authentication is enabled, O(etcd_backup_every) must also be set, because hosts only store credentials
             for scheduled backups.
         type: int

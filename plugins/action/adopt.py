@@ -66,9 +66,12 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Group the observed servers into clusters, write their inventory file, and print a summary.
 
-        The file is the option ``path``, or ``inventory.yml`` next to the current inventory. Check mode writes nothing,
-        and prints a new inventory instead of the summary. The result has the file's ``path`` and its content in
-        ``inventory``.
+        The file is the option ``path``, or ``inventory.yml`` next to the current inventory. If the inventory is a host
+        list, the default file is in the working directory, and hosts that are all given by IP address are renamed after
+        their members if possible. An existing file with equivalent content is left unchanged.
+
+        Check mode writes nothing. Without ``--diff``, it prints a new inventory instead of the summary. The result has
+        the file's ``path``, its content in ``inventory``, and a ``diff``.
 
         :raises PlanRefused: the servers cannot be described, or the file has different content or cannot be written.
         """
@@ -93,7 +96,13 @@ class ActionModule(Action):
         return {"changed": changed, "msg": message, "path": path, "inventory": text, "diff": diff}
 
     def _servers(self, variables: t.Mapping[str, t.Any], directory: str) -> tuple[list[ObservedServer], dict[str, str]]:
-        """Return the observed servers of the play, and for each unobserved host the reason why it is absent."""
+        """Return the observed servers of the play, and for each unobserved host the reason why it is absent.
+
+        Each server includes its host's connection variables and ``etcd_connect_*`` variables.
+
+        :param directory: the directory of the new inventory. Each server also includes the variables that
+            ``group_vars`` in this directory sets, because they override the group variables in the inventory file.
+        """
         servers = []
         absent = {}
         overridden = self._variables_of_files(directory)
@@ -160,7 +169,8 @@ def _connection_variables(hostvars: t.Any, host: str) -> tuple[dict[str, object]
     """Return a host's connection variables, and the names of the secret variables that were left out.
 
     The variables are the host's ``ansible_*`` inventory variables, and the equivalents of command-line options such as
-    ``--become`` that differ from Ansible's configuration.
+    ``--become`` that differ from Ansible's configuration. An inventory variable overrides an option. An inventory
+    variable is secret if its name matches ``_SECRET_NAME_PATTERN`` or its value is encrypted with Ansible Vault.
     """
     set_variables = inventory_variables(hostvars, host)
     connection: dict[str, object] = {}

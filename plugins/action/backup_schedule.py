@@ -27,8 +27,9 @@ class ActionModule(Action):
     def act(self, options: Result, variables: Result) -> Result:
         """Render the files of the schedule, and run the module ``backup_schedule`` with them.
 
-        A playbook passes the documented options. The role passes a prepared ``schedule``, and the secrets separately.
-        Without ``every``, the module runs without files, and removes the schedule.
+        If the option ``every`` is set, the documented options are validated, and the schedule is built from them.
+        Otherwise, the option ``schedule`` is used, which the role prepares, with the secrets in ``restic``, ``user``
+        and ``password``. If neither sets ``every``, the module runs without files, and removes the schedule.
 
         :raises InvalidInput: an option is invalid or missing.
         """
@@ -76,7 +77,11 @@ def build_schedule(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationError]:
-    """Yield a validation error for each invalid option value. The values are written into systemd units."""
+    """Yield a validation error for each invalid option value. The values are written into systemd units.
+
+    The checks cover the intervals, ``keep``, ``path``, the names of the non-empty ``restic`` settings, ``service``,
+    ``config_dir`` and ``cluster``. The other directories and the TLS files must be absolute paths if they are set.
+    """
     for problem in backup.check_schedule(*(options[name] for name in ("every", "log_every", "keep", "path"))):
         yield dataclasses.replace(problem, subject="path") if problem.subject == "dir" else problem
     yield from backup.check_repository([name for name, value in options["restic"].items() if value])
@@ -89,9 +94,10 @@ def validate_options(options: t.Mapping[str, t.Any]) -> t.Iterator[ValidationErr
 
 
 def missing_options(options: t.Mapping[str, t.Any]) -> str:
-    """Return an error message that names the missing options for an unmanaged server.
+    """Return an error message that names the missing options for an unmanaged server, or an empty string.
 
-    Return an empty string if all required options are set, or if no option describes an unmanaged server.
+    ``data_dir``, ``programs`` and ``endpoint`` are all required as soon as any of them, ``wal_dir`` or a TLS file is
+    set.
     """
     needed = ("data_dir", "programs", "endpoint")
     missing = [name for name in needed if not options[name]]

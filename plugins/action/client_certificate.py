@@ -36,7 +36,12 @@ class ActionModule(Action):
     """An action that runs ``certificate_files`` to read the files, and again if it has files to install."""
 
     def act(self, _options: Result, variables: Result) -> Result:
-        """Install or remove the application's certificate, private key and CA file."""
+        """Validate the options, and install or remove the application's certificate, private key and CA file.
+
+        ``state=absent`` removes all three files. Otherwise, a missing key is created, and the certificate and the CA
+        file are replaced if needed. If ``group`` is set, that group may read the key. The result is that of the module
+        ``certificate_files``, without its internal fields.
+        """
         documented = yaml_load(DOCUMENTATION)["options"]
         required = [("state", "present", ["authority"])]
         arguments = self.validate_argument_spec(argument_spec=documented, required_if=required)[1]
@@ -137,10 +142,10 @@ def replacement_reason(
     *,
     renews: bool = True,
 ) -> str:
-    """Return why the application needs a new certificate, or an empty string if it does not.
+    """Return the first reason why the application needs a new certificate, or an empty string if there is none.
 
-    In addition to the reasons of ``certificates.replacement_reason``, which checks the names, the CA and the lifetime,
-    the certificate may not fit the key, or may be for another user.
+    The reasons of ``certificates.replacement_reason`` come first: a missing certificate, its names, its CA and its
+    lifetime. Then the certificate must match the key, which must exist, and its common name must be ``user``.
 
     :param text: the current PEM certificate, or ``None`` if the file does not exist.
     :param public_key: the public half of the application's key, or ``None`` if there is no key.

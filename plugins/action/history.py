@@ -21,10 +21,15 @@ class ActionModule(Action):
     _requires_connection = False
 
     def act(self, options: Result, variables: Result) -> Result:
-        """Return each host's reading host in ``readers`` or, with the option ``history``, print this host's changes.
+        """Choose the hosts that read the WAL archives or, with the option ``history``, print the changes read here.
 
-        Each change is shown with the median of the times that the cluster's hosts have recorded. The result then has
-        the table without values in ``msg``, and the ``changes`` unless the option ``values`` is set.
+        The options ``logs``, ``times`` and ``history`` are the names of registered results. Without ``history``, the
+        result has ``readers``, which maps each host to the host that reads the archive for it, as chosen from ``logs``.
+
+        With ``history``, this host's changes are printed as a table. Each change has the median of the ``times``
+        recorded by the hosts that this host reads for. The table only shows the values of the keys if the option
+        ``values`` is set. The result has the table without values in ``msg``, and the ``changes`` unless ``values`` is
+        set.
         """
         hosts = list(map(str, variables["ansible_play_hosts"]))
 

@@ -69,12 +69,14 @@ class ActionModule(ValidatingAction):
     def act(self, options: Result, variables: Result) -> Result:
         """Validate the variables, observe the host, and return the observation with the host's evaluated ``spec``.
 
-        The result also has the member's current ``version`` and default ``address``. If the validation or the module
-        fails, its failed result is returned.
+        The module ``server_info`` makes the observation. The result also has the member's current ``version``, its
+        default ``address``, and ``follows``, which says that the spec's version is provisional until the cluster's
+        version is known. If the validation or the module fails, its failed result is returned.
 
-        An ``earlier`` observation is reused if it is still up to date. ``validated`` skips the validation.
-        ``for_status`` also verifies the backup and measures performance, and only validates and evaluates the variables
-        that a status needs.
+        The option ``spec`` names a variable that maps each field of the spec to the variable with its value. An
+        ``earlier`` observation is reused if it is still up to date. ``validated`` skips the validation. ``for_status``
+        also verifies the backup and measures performance, and only validates and evaluates the variables that a status
+        needs.
 
         :raises InvalidInput: the option ``spec`` refers to an undefined variable.
         """
@@ -123,10 +125,11 @@ class ActionModule(ValidatingAction):
         return {**result, **observed, **({"warnings": warned} if warned else {})}
 
     def _default_address(self, server: ObservedHost, known: t.Mapping[str, t.Any]) -> str:
-        """Return the address of the host's member if ``etcd_address`` is not set.
+        """Return the default for ``etcd_address``, as ``default_member_address`` chooses it from the observation.
 
-        If the host has several addresses, the name at which Ansible reaches the host may be resolved to choose between
-        them.
+        If the host has several addresses, the addresses of ``known["reached_at"]``, at which Ansible reaches the host,
+        help to choose between them. A host name is only resolved for an SSH connection, and only if the member has no
+        address yet.
         """
         names = [str(known.get("reached_at", ""))] if len(server.system.addresses) > 1 else []
         by_ssh = "ssh" in str(getattr(self._connection, "transport", ""))  # only SSH host names are resolvable names
@@ -162,9 +165,13 @@ def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
 
 
 def _with_secrets(options: Result, known: t.Mapping[str, t.Any], restic: t.Mapping[str, t.Any]) -> Result:
-    """Return the module's options without passwords if no etcd user is set, and with the backup timer's digest.
+    """Return a copy of the module's options with only the passwords that are needed, and the backup timer's digest.
 
-    The digest is only added if backups are scheduled. It covers the timer's files, including their secrets.
+    ``password`` and ``new_password`` are removed if they are empty or if ``known`` has no ``auth_user``. If ``known``
+    has ``backup_every``, ``backup_digest`` is added. It covers the timer's rendered files, including the ``restic``
+    settings and the login, for which ``new_password`` takes precedence over ``password``.
+
+    :param known: the fields of the spec that are evaluated before the observation.
     """
     options = dict(options)
     login = {name: options.pop(name, None) for name in ("password", "new_password")}
@@ -181,9 +188,12 @@ def _evaluate_spec(
 ) -> tuple[dict[str, t.Any], bool]:
     """Evaluate the given fields of the spec.
 
-    Variables that do not depend on the observation keep their earlier values.
+    Variables that do not depend on the observation keep their earlier values. If no etcd version is set, the version is
+    ``running_version``, or the newest version if ``running_version`` is empty.
 
-    :returns: the spec, and whether its version is provisional because it has to follow the version of the cluster.
+    :param computed: the name of the variable for each field.
+    :returns: the spec, and whether its version is provisional and has to follow the version of the cluster. That is the
+        case if no version is set, and either ``running_version`` is empty or the field ``replace`` is set.
     """
     follows = False
 
@@ -198,7 +208,18 @@ def _evaluate_spec(
 
 
 def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:
-    """Build the options for the module ``server_info`` from a host's spec, without empty values."""
+    """Build the options for the module ``server_info`` from a host's spec, without ``None`` and empty strings.
+
+    The connection options, the users, the TLS files and the fields in ``_PASSED_FIELDS`` are copied. The WAL directory
+    defaults to ``member/wal`` in the data directory. The other options request observations:
+
+    * the release directory and, for a package installation, the package, unless the server runs in a container
+    * the last WAL entry, for a failover or a restore from survivors
+    * the point in time, for a point-in-time recovery
+    * the client and peer ports, if the spec has a firewall
+    * the Python client, if ``installs_client`` is true and the spec has a client; only a venv has requirements to
+      compare
+    """
     settings, client = spec.get("settings") or {}, spec.get("python_client")
     contained = spec.get("deployment") in CONTAINERS
     options = {

@@ -47,7 +47,8 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Plan all clusters, print the plans, and return each host's plan or refusal in ``hosts``.
 
-        ``tasks`` lists the task files to include, and ``number`` counts the earlier calls that this call continues. A
+        ``tasks`` lists the task files to include. ``number`` is 0 or, with the option ``again`` or
+        ``client_installed``, one more than in the previous result, whose variable the option ``plans`` names. A
         ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
         """
         continues = arguments["again"] or arguments["client_installed"]
@@ -61,14 +62,17 @@ class ActionModule(Action):
     def _plan_all(self, arguments: Result, variables: Result) -> Result:
         """Plan each cluster, print the plans, and return the action's result.
 
-        If a host lacks the gRPC client library, the result only asks the role to install the library. An error in one
-        cluster becomes a refusal for that cluster's hosts. With ``again``, only the clusters that were observed again
-        are planned.
+        If a host lacks the gRPC client library and ``client_installed`` is false, nothing is planned, and the result
+        only asks the role to install the library. Otherwise, the result has each host's plan or failure in ``hosts``,
+        the task files to include in ``tasks``, and the ``client_urls``. An error in one cluster becomes a refusal for
+        that cluster's hosts. An observed host that is not in ``etcd_hosts`` also fails. With ``again``, only the
+        clusters that were observed again are planned.
 
-        Outside check mode, this also moves legacy TLS and backup directories out of the inventory, and writes
-        ``.gitignore`` next to earlier snapshot copies.
+        Before planning, and not in check mode, this moves legacy TLS and backup directories out of the inventory, and
+        writes ``.gitignore`` next to earlier snapshot copies.
 
-        :raises QuorumError: an error prevents planning for all clusters.
+        :raises QuorumError: the play's strategy is not linear, no host has a spec, or another error prevents planning
+            for all clusters.
         """
         require_linear_strategy(self._task)
         run = self._run(arguments, variables)
@@ -179,7 +183,10 @@ def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | 
 def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:
     """Return a failed result for each host of a cluster that could not be planned.
 
-    The first host's message has the full reasons, and the other hosts' messages refer to that host.
+    The first host's message has the full reasons, and the other hosts' messages refer to that host. If the error is not
+    a ``QuorumError``, the cluster's refusal headline is put before the reasons.
+
+    :param again: whether the run has planned the cluster before. This only affects the headline.
     """
     first, *others = (member.known.host for member in members)
     part = failure(error)

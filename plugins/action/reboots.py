@@ -50,9 +50,14 @@ class ActionModule(Action):
 
 
 def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars: t.Any) -> Reboots:
-    """Plan the reboots of the observed hosts. The plan's text has a note for each absent host.
+    """Plan the reboots of the selected hosts. An absent host does not reboot, and gets a note in the plan's text.
 
-    :raises InvalidInput: a selected name is not the host or member name of an observed host.
+    Each observed host is passed to ``plan_reboots`` with the groups that must stay available: its cluster or discovery
+    service, unless the host is in ``without_members``, and the DNS servers, if the host is in ``dns_hosts``. A cluster
+    may have downtime if any of its hosts sets ``allow_downtime``. A host whose reboot would end this Ansible process
+    gets a command for a manual reboot.
+
+    :raises InvalidInput: a selected name is neither ``ALL`` nor the host or member name of an observed host.
     """
     registries, dns_hosts = set(arguments["registries"]), set(arguments["dns_hosts"])
     places, notes = [], []
@@ -83,7 +88,10 @@ def plan(hosts: t.Sequence[PlayHost], arguments: t.Mapping[str, t.Any], hostvars
 
 
 def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether rebooting the observed host would end this Ansible process, whatever the connection type.
+    """Return whether rebooting the observed host would end this Ansible process.
+
+    The result is always true for a local connection. Otherwise, the host must have the controller's boot ID, and be in
+    the initial PID namespace or in the controller's PID namespace.
 
     All processes of a machine share its boot ID, even in containers. Rebooting a container only ends the processes in
     its PID namespace, so the namespaces are compared as well. The machine ID is not suitable: clones and containers may
@@ -100,7 +108,12 @@ def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> 
 
 
 def _manual_reboot_command(host: PlayHost, observed: ObservedHost) -> str:
-    """Return the command that an operator runs on the machine to reboot it manually."""
+    """Return the command that an operator runs on the machine to reboot it manually.
+
+    The command is ``reboot`` if the host has no environment file or uses a Procfile. Otherwise, it is the service's
+    drain command with ``--reboot``, followed by a note to run ``quorum.etcd.site`` first if that command is not
+    installed.
+    """
     spec, files = host.spec or {}, observed.files
     if files.environment is None or spec.get("deployment") == "procfile":
         return "reboot"

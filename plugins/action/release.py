@@ -34,7 +34,12 @@ class ActionModule(CopyingAction):
 
 
 def with_separate_passwords(options: Result) -> Result:
-    """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log."""
+    """Return the options with URL passwords moved to ``passwords_from``, which Ansible does not log.
+
+    The URLs in ``sources`` lose their passwords. ``passwords_from`` becomes the list of all URLs with a password in
+    ``sources`` and ``passwords_from``. If either option is not a valid list, the options are returned unchanged for the
+    module to reject.
+    """
     try:
         sources, known = (list(map(str, TYPES["list"](options.get(name) or []))) for name in _WITH_URLS)
     except ValueError:
@@ -47,9 +52,12 @@ def with_separate_passwords(options: Result) -> Result:
 def with_checksums(options: Result) -> Result:
     """Return the options with the upstream SHA-256 checksums of the version added to ``checksums``.
 
-    The user's checksums take precedence. The upstream checksums come from the ``SHA256SUMS`` file of each etcd release,
-    as recorded by the kubespray project. A version that is not listed is verified with the ``SHA256SUMS`` file next to
-    its archive.
+    The user's checksums take precedence. If ``checksums`` is malformed, the options are returned unchanged for the
+    module to reject.
+
+    The upstream checksums come from the ``SHA256SUMS`` file of each etcd release, as recorded by the kubespray project.
+    Nothing is added for a version that is not listed: the module verifies it with the ``SHA256SUMS`` file next to its
+    archive.
     """
     version = str(Version.parse_or_none(str(options.get("version"))))
     upstream = json.loads(read_text(_CHECKSUMS)).get(version)

@@ -46,9 +46,9 @@ class ActionModule(Action):
     def act(self, options: Result, _variables: Result) -> Result:
         """Run the playbooks for the alerts, and return a failed result with the notices if a cluster needs an operator.
 
-        If ``alertmanager`` is set, the notices are also sent there, and the notices of repaired clusters are resolved.
-        A failure to send them is only a warning. With ``check``, the playbooks run in check mode, and no notice is
-        resolved.
+        If ``alertmanager`` is set, the notices are also sent there. The earlier notice of a cluster is resolved if the
+        cluster is in the inventory, had a remedy due, and has no notice now. A failure to send is only a warning. With
+        ``check``, the playbooks run in check mode, and no notice is resolved.
         """
         inventory = Inventory(options["inventory"], self._loader)
         due = remedies(parse_alerts(options["alerts"]))
@@ -89,9 +89,14 @@ def parse_timestamp(text: str) -> float:
 def run_remedies(inventory: Inventory, due: t.Iterable[Remedy], received: float, *, check: bool) -> dict[str, str]:
     """Run the due remedies for the inventory's clusters, and return the notices for an operator by cluster.
 
-    A remedy is skipped if it has succeeded since the alerts were ``received``. It must not run if its alerts need an
-    operator, if it has run too often, or if the cluster's status, which is queried first, shows a lost quorum or a
-    split. A cluster has a notice if its remedy must not run or has failed, and no further remedy runs for that cluster.
+    For each remedy, the first of these rules applies:
+
+    1. The remedy is skipped if its cluster is not in the inventory or already has a notice, or if the remedy has
+       succeeded since the alerts were ``received``.
+    2. The cluster gets a notice if the alerts need an operator, or if the remedy has run too often.
+    3. The cluster's status is queried. If it shows a lost quorum or a split brain, the cluster gets a notice that names
+       the playbook for that case.
+    4. The remedy runs, and the cluster gets a notice if the remedy fails.
 
     :param check: whether to run the playbooks in check mode, without recording the attempts.
     :raises OSError: an attempt cannot be recorded.

@@ -53,7 +53,11 @@ def statuses(
     variables: t.Mapping[str, t.Any],
     variables_of: VariablesOf | None = None,
 ) -> tuple[ClusterStatus, ...]:
-    """Return the status of each cluster that has a host in the play, in the order of their first hosts."""
+    """Group ``hosts`` by cluster name, and return each cluster's status, in the order of the clusters' first hosts.
+
+    A cluster is left out if none of its hosts is in the play. A status is built from the hosts' earlier observations
+    and performance measurements, and includes the reason why each unobserved host is absent.
+    """
     selected = set(map(str, variables["ansible_play_hosts_all"]))
     clusters: dict[str, list[PlayHost]] = {}
     for play_host in play_hosts(hosts, variables, variables_of, for_status=True):

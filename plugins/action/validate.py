@@ -17,9 +17,10 @@ class ActionModule(ValidatingAction):
     """An action for roles and task files that do not run ``observe``, which also validates the variables."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Validate the role's variables, and fail if ``--skip-tags`` skips the role's ``required_tag``.
+        """Validate the role's variables, and return the result of the validation.
 
-        Warn if ``--tags`` selects the include of the role but not the role's tasks.
+        If ``--skip-tags`` has the role's ``required_tag``, fail without validating. After a successful validation, warn
+        if ``--tags`` selects the include of the role, but neither ``required_tag`` nor another tag of the role's tasks.
         """
         required_tag = arguments["required_tag"]
         if required_tag in variables.get("ansible_skip_tags", ()):
@@ -39,6 +40,9 @@ class ActionModule(ValidatingAction):
 
 
 def lost_tags(task: t.Any, selected: set[str]) -> list[str]:
-    """Return the selected tags of the include around a task, if the tasks in the include have none of them."""
+    """Return the sorted ``selected`` tags of the innermost include around a task.
+
+    The list is empty if there is no include, or if the task itself has any of the ``selected`` tags.
+    """
     tags = next((include.tags for include in enclosing_includes(task)), ())
     return [] if selected.intersection(task.tags) else sorted(selected.intersection(tags))

@@ -68,7 +68,14 @@ def summary(
 ) -> dict[str, t.Any]:
     """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
 
-    A host whose failure was rescued does not count as failed. A run without any host counts as failed.
+    A host whose failure was rescued does not count as failed. Refusals are listed once for each code and subject.
+    ``errors`` has the message of each failed host without refusals. The ``outcome`` is the first that applies:
+
+    1. ``failed`` if there is an error, or if the run had no host
+    2. ``refused`` if there is a refusal
+    3. ``failed`` if a host was unreachable
+    4. ``changed``, or ``pending`` in check mode, if a host has changed
+    5. ``unchanged``
 
     :param stats: Ansible's statistics of the run.
     :param failures: the result of each host's last failed task.

@@ -126,9 +126,9 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _members(self) -> list[dict[str, t.Any]]:
-        """Query the cluster, and return the name, ID, role and URLs of each member.
+        """Query the cluster through the HTTP gateway, and return the name, ID, role and URLs of each member.
 
-        Members that share a name are named after their IDs.
+        The role is ``learner``, ``leader`` or ``follower``. Members that share a name are named after their IDs.
 
         :raises AnsibleParserError: no endpoint returns the member list or the status.
         """

@@ -58,7 +58,10 @@ class LookupModule(LookupBase):
     def run(self, terms: t.Sequence[str], variables: t.Mapping[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
         """Return the group names in ``terms`` after checking that each group has hosts.
 
-        :raises LookupFailed: a group has no hosts.
+        A group may be empty if the inventory has hosts and all of them are in the groups of the option ``instead``, or
+        if Ansible only lists or checks syntax.
+
+        :raises LookupFailed: a group has no hosts in any other case.
         """
         self.set_options(var_options=variables, direct=kwargs)
         groups = (variables or {}).get("groups", {})
@@ -74,9 +77,11 @@ def _require(
 ) -> None:
     """Check that the group ``name`` has hosts.
 
-    The group may be empty if all hosts are in the groups ``instead``, or if Ansible only lists or checks syntax.
+    The group may be empty if the inventory has hosts and all of them are in the groups ``instead``, or if Ansible only
+    lists or checks syntax.
 
-    :raises LookupFailed: the group has no hosts.
+    :param sources: the inventory sources, which are only used for the error message.
+    :raises LookupFailed: the group has no hosts in any other case.
     """
     hosts = set(groups.get("all", ()))
     others = {host for group in instead for host in groups.get(group, ())}
@@ -86,7 +91,11 @@ def _require(
 
 
 def _reason(name: str, sources: t.Sequence[str], hosts: t.Collection[str]) -> str:
-    """Return a message that explains why the group has no hosts, and how to correct the inventory."""
+    """Return a message that explains why the group has no hosts, and how to correct the inventory.
+
+    The message names the first cause that applies: an inventory path other than Ansible's default does not exist, there
+    is no inventory, the inventory has no hosts at all, or only the group is empty.
+    """
     missing = [source for source in sources if "," not in source and not os.path.exists(source)]
     if [source for source in missing if source != _DEFAULT_INVENTORY]:
         return f"the inventory {', '.join(missing)} does not exist. Correct its name after -i or in ansible.cfg."

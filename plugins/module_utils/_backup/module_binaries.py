@@ -17,7 +17,11 @@ from .snapshot.binaries import Binaries, instance_binaries
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
-    """Return the ``ETCDCTL_*`` environment variables for an endpoint and a connection, omitting empty values."""
+    """Return the ``ETCDCTL_*`` environment variables for an endpoint and a connection, omitting empty values.
+
+    Without a key file, the certificate file is also the key. The password is only set with a user. TLS verification is
+    turned off if ``validate_certs`` is false.
+    """
     variables = {
         "ETCDCTL_ENDPOINTS": endpoint,
         "ETCDCTL_CACERT": connection.ca_path,

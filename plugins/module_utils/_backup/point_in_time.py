@@ -129,8 +129,9 @@ def _write_snapshot(
 def compatible_binaries(programs: Binaries, version: str) -> Binaries:
     """Return etcd binaries that can read a snapshot taken by etcd ``version``.
 
-    These are ``programs`` unless their minor version is known to be older, as after a downgrade. In that case, return
-    the binaries of ``version`` from a release directory on this host, or copy them from a local container image.
+    These are ``programs`` unless both versions can be parsed and the minor version of ``programs`` is older, as after a
+    downgrade. In that case, if ``programs`` are from a versioned container image, the binaries are copied from the
+    local image of ``version``. Otherwise, they are taken from the release directory of ``version`` on this host.
 
     :raises Refused: that release is not on this host. The detail ``needs`` says what to install.
     """
@@ -183,13 +184,14 @@ def snapshot_from_repository(
 ) -> Snapshot:
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
-    Without ``moment``, the latest state is restored. If no WAL archive can be replayed for the latest state, the result
-    is the newest snapshot, and its ``problem`` says why.
-
     The base snapshot and the WAL archives are downloaded to the directory of ``file``. The archives are tried in turn
-    until a replay succeeds. For the latest state, the replay must not end before the newest snapshot.
+    until a replay succeeds, and each archive that fails is deleted again.
 
-    :raises SnapshotError: the repository cannot restore that point in time.
+    Without ``moment``, the latest state is restored, and a replay only counts if it does not end before the newest
+    snapshot. If no archive can be replayed, ``file`` is then the newest snapshot itself, and its ``problem`` says why.
+    With ``moment``, there is no such fallback.
+
+    :raises SnapshotError: no base snapshot can be fetched, or no archive can restore ``moment``.
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
@@ -225,10 +227,13 @@ def snapshot_from_repository(
 def _stored_replay(
     repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
 ) -> Replay | None:
-    """Choose how to replay a stored WAL archive, or return ``None`` if it cannot be replayed.
+    """Plan the replay of a stored WAL archive to ``moment``, or return ``None`` if no base snapshot fits.
 
-    If ``snapshot`` does not fit the archive, as when it belongs to another timeline, fetch up to ``_MAX_OTHER_BASES``
-    other snapshots into ``directory`` and try each as the base.
+    ``snapshot`` is tried first. If it does not fit, up to ``_MAX_OTHER_BASES`` other snapshots that may fit are fetched
+    into ``directory`` and tried in turn, and those that fail are deleted again.
+
+    Other snapshots are only tried if a chain with the cluster ID of ``snapshot`` covers the time. Without ``moment``,
+    such a chain must also contradict ``snapshot``, which then belongs to another timeline.
 
     :raises SnapshotError: restic failed, a piece is damaged, or no archiver was reading the WAL at that time.
     """
@@ -256,7 +261,8 @@ def _stored_replay(
 def _may_begin_with(chain: Chain, listed: Listed) -> bool:
     """Return whether a snapshot is worth fetching as the base of a chain.
 
-    The chain must have the pieces to replay from the snapshot's raft index, and must not contradict the snapshot.
+    The snapshot's raft index must not be after the chain's end, the chain must have the pieces to replay from that
+    index unless the index is 0 (unknown), and the chain must not contradict the snapshot.
     """
     if listed.state.last > chain.pieces[-1].last:
         return False
@@ -288,7 +294,10 @@ def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None
 def choose_intact_replay(
     all_chains: t.Sequence[Chain], taken: t.Sequence[Snapshot], moment: float | None
 ) -> Replay | None:
-    """Call ``choose_replay`` until it returns ``None`` or a replay whose base snapshot is not damaged."""
+    """Return the result of ``choose_replay``, repeating the call without each base snapshot that is damaged.
+
+    The result is ``None`` if no intact base fits. A replay from the bootstrap has no snapshot file to check.
+    """
     while True:
         replay = choose_replay(all_chains, taken, moment)
         if replay is None or not replay.base.path or is_intact(replay.base.path):
@@ -299,10 +308,14 @@ def choose_intact_replay(
 def choose_replay(all_chains: t.Sequence[Chain], taken: t.Iterable[Snapshot], moment: float | None) -> Replay | None:
     """Plan a replay to the time ``moment`` on the newest snapshot that fits. Return ``None`` if no snapshot fits.
 
-    The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
-    latest state is chosen by that order, and timestamps are ignored.
+    The chains that cover the time are tried from last to first. A snapshot fits a chain if it has the same cluster ID,
+    was not taken after ``moment``, does not contradict the chain, and the chain has the pieces to replay from it. A
+    snapshot whose raft index is beyond the target is only used if no other snapshot fits. As its last choice, a chain
+    that starts at the bootstrap needs no snapshot. The base is then a placeholder with an empty path.
 
-    A chain that starts at the bootstrap needs no snapshot. The base is then a placeholder with an empty path.
+    The newest chain must come last, and the newest snapshot first, both by raft state. If ``moment`` is ``None``, the
+    latest state is chosen by that order, timestamps are ignored, and only chains with the cluster ID of the first
+    snapshot are tried.
     """
     newest_first = list(taken) if moment is None else sorted(taken, key=lambda snapshot: snapshot.time, reverse=True)
     oldest: Replay | None = None

@@ -24,10 +24,10 @@ from .snapshot.repository import check_new_variables
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
     """Return why backups cannot be stored in the repository with the environment variables in the desired ``files``.
 
-    Return an empty string if the variables have not changed, or if no problem is known.
-
-    Outside check mode, the test also writes to the repository and records its outcome on the host, see
-    ``check_new_variables``.
+    Return an empty string without a test if ``files`` is empty or the installed schedule already has these variables.
+    Otherwise, return the result of ``check_new_variables``, which is empty if no problem is known. That test gets the
+    schedule's etcd binaries if they are installed, with the new etcd login. Outside check mode, it also writes to the
+    repository and records its outcome on the host.
 
     :raises Unresponsive: the file system of the backup directory does not answer.
     """

@@ -87,7 +87,8 @@ class NewMember:
 def release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:
     """Return the etcd binaries of a release, which is either an absolute directory or a container image.
 
-    The binaries of an image are copied into ``config_dir``.
+    The binaries of an image are copied into ``config_dir``, by the image ID from the first container engine that has
+    the image.
 
     :raises SnapshotError: no container engine has the image.
     """
@@ -102,13 +103,15 @@ def prepare(
 ) -> Hash | None:
     """Restore a snapshot into the staging directories of a member's data and WAL. The current data is not changed.
 
-    Previously staged data is discarded. The new data gets a restore note, and belongs to ``owner``.
+    Previously staged data is discarded. The WAL only gets its own staging directory if ``wal_dir`` is set. The new data
+    belongs to ``owner``, and gets a restore note with the previous cluster IDs and the members that the current data
+    knows.
 
     With ``rehearse``, first start etcd with the snapshot as a test, and return the hash of its content. Otherwise
     return ``None``.
 
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
-    :raises Refused: there is not enough disk space.
+    :raises Refused: there is not enough disk space for the snapshot, or for two copies with ``rehearse``.
     """
     prepared = datadir.staging_path(data_dir)
     discard(data_dir, wal_dir)
@@ -213,10 +216,10 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
 def stage_base_snapshot(programs: Binaries, config_dir: str, data_dir: str, wal_dir: str, member: NewMember) -> None:
     """Create a pending snapshot of the staged data, as the base for point-in-time recovery after the restore.
 
-    The snapshot and its description replace any earlier pending snapshot in a hidden subdirectory of the backup
-    directory, until ``publish_base_snapshot`` moves them. No snapshot is created if backups are not scheduled, or if
-    another user can change the backup directory. If there is not enough space, the member takes its own base snapshot
-    later.
+    Nothing happens if backups are not scheduled, or if another user can change the backup directory. Otherwise, any
+    earlier pending snapshot is deleted. The new snapshot and its description are written to a hidden subdirectory of
+    the backup directory, where they stay until ``publish_base_snapshot`` moves them. If there is not enough space, no
+    snapshot is written, and the member takes its own base snapshot later.
     """
     cluster, waiting = _pending_snapshot_location(config_dir, data_dir)
     prepared = datadir.staging_path(data_dir)
@@ -320,11 +323,14 @@ def pack_snapshot(data_dir: str, file: str) -> None:
 
 
 def _copy_member_data(data_dir: str, log_dir: str, copy: str) -> None:
-    """Copy a member's database, raft snapshots and WAL to the directory ``copy``, retrying until the database is idle.
+    """Replace the directory ``copy`` with a copy of a member's database, raft snapshots and WAL.
 
-    A server without quorum may keep running, because it only writes while it applies its last entries.
+    The copy only starts when the database has not changed for ``_IDLE_SECONDS``, and is repeated if the database
+    changes meanwhile. A server without quorum may keep running, because it only writes while it applies its last
+    entries.
 
-    :raises DataError: the database keeps changing, or the data cannot be copied.
+    :param log_dir: the member's WAL directory.
+    :raises DataError: the database still changes after ``_COPY_TIMEOUT_SECONDS``, or the data cannot be copied.
     """
     database = os.path.join(data_dir, "member", "snap", "db")
     waiting = Waiting("the end of all writes", time.monotonic(), _COPY_TIMEOUT_SECONDS)
@@ -381,8 +387,9 @@ def _collect_hashes(
 ) -> dict[str, tuple[int, int]]:
     """Return the result of ``hash_kv`` at a revision by endpoint, asking one member at a time and retrying on errors.
 
-    A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member is
-    slow, or after ``limit`` seconds.
+    A member accepts no writes while it computes the hash. The remaining members are therefore skipped once a member has
+    taken more than ``MAX_STALL_SECONDS``, or after ``limit`` seconds in total. The hashes collected until then are
+    returned.
     """
     hashes: dict[str, tuple[int, int]] = {}
     waiting = Waiting("the hashes of the members", clock.monotonic(), limit)

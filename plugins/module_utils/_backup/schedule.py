@@ -86,7 +86,11 @@ def report_certificates(config_dir: str) -> None:
 def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
     """Give the backup directory to root if it belongs to the service user. Return the actions.
 
+    The directory is the one in ``files["config"]``. The result is empty if there is no such directory, or if only root
+    can change it. Check mode only returns the actions.
+
     :raises Refused: another user can change the directory.
+    :raises Unresponsive: the file system of the directory does not answer.
     """
     directory = _reporting_settings(files.get("config", ""))["directory"]
     require_responsive([directory])
@@ -160,9 +164,9 @@ class Schedule:
         return hashlib.sha256(json.dumps(files, sort_keys=True).encode()).hexdigest()
 
     def _is_outdated(self) -> bool:
-        """Return whether the units run the scripts of an earlier release, or a host tool other than the desired one.
+        """Return whether any script of an earlier release still exists, or the units do not run the desired host tool.
 
-        The result is false if this user may not read the files.
+        The host tool is only checked if a tool was requested. The result is false if this user may not read the files.
         """
         with contextlib.suppress(PermissionError):
             return any(map(os.path.exists, self._former)) or (self._tool.is_requested and not self._runs_current_tool())
@@ -200,7 +204,10 @@ class Schedule:
 
     @property
     def _is_running(self) -> bool:
-        """Whether the timer and the WAL service, if any, are enabled and active, and have a stable interpreter."""
+        """Whether the timer and the WAL service, if installed, are enabled and active, and have a stable interpreter.
+
+        A unit that is activating counts as active. The result is false if the WAL service is enabled but not installed.
+        """
         logs = os.path.exists(self._paths["log_service"])
         enabled = os.path.islink(self._enabled) and os.path.islink(self._log_enabled) == logs
         if not enabled or not self._has_python:
@@ -227,9 +234,11 @@ class Schedule:
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
 
-        Both units are restarted and enabled if a file has changed, a unit is not running, or the tool is outdated. This
-        also repairs the interpreter link, and removes the scripts of earlier releases and metrics that no longer apply.
-        A backup directory of ``service_user`` is given to root. Check mode only returns the actions.
+        A backup directory of ``service_user`` is always given to root. Nothing else happens unless a file differs or
+        has to be removed, a unit is not running, or the tool is outdated. In those cases, the tool and the files are
+        installed, and the timer and the WAL service, if any, are restarted and enabled. This also repairs the
+        interpreter link, and removes the scripts of earlier releases and metrics that no longer apply. Check mode only
+        returns the actions.
 
         :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer`` and
             ``log_service``. A file whose kind is missing is removed.
@@ -276,10 +285,10 @@ class Schedule:
         return [*actions, f"schedule {self._unit}"]
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
-        """Stop the units, and remove their files and metrics. Return the actions. The backups are kept.
+        """Stop the units, and remove the schedule's files and metrics. Return the actions. The backups are kept.
 
-        Unit files that another tool has written are kept too. The result is empty if there is no schedule. Check mode
-        only returns the actions.
+        Unit files that another tool has written are kept too. If none of the schedule's files in the configuration
+        directory exists, nothing happens, even if unit files exist. Check mode only returns the actions.
 
         :raises ServiceError: a ``systemctl`` command failed.
         """

@@ -125,7 +125,10 @@ class Client:
     # --- the server ---
 
     def versions(self, *, timeout: float | None = None) -> Versions:
-        """Return the server version and the cluster version, which is empty if undecided. Needs no credentials."""
+        """Return the server version and the cluster version, which is empty if undecided. Needs no credentials.
+
+        :raises ClientError: the server does not answer, or its answer to ``/version`` is not that of etcd.
+        """
         status, text = self._transport.get("/version", timeout=timeout)
         answer = json_object(text) or {}
         if status != _OK or "etcdserver" not in answer:
@@ -180,9 +183,12 @@ class Client:
         return match.group(1)
 
     def silent_peers(self, *, timeout: float | None = None) -> tuple[str, ...]:
-        """Return the IDs of the members to which this server has no connection.
+        """Return the IDs of the other members to which this server has no active connection, according to its metrics.
 
-        The metrics only name members that have been connected since the server started, so the member list is read too.
+        The metrics only name members that have been connected since the server started, so the server's local member
+        list is read too.
+
+        :raises ClientError: a request failed, or the metrics have no etcd server ID.
         """
         metrics = self.metrics(timeout=timeout)
         own = _SERVER_ID.findall(metrics)
@@ -296,7 +302,10 @@ class Client:
         return int(answer.get("hash", 0)), int(answer.get("compact_revision", 0))
 
     def space(self, *, timeout: float | None = None) -> Space:
-        """Return the size and quota of the server's database, from its metrics. Needs no credentials."""
+        """Return the size and quota of the server's database in bytes, from its metrics. Needs no credentials.
+
+        :raises ClientError: the request failed, or either metric is missing.
+        """
         text = self.metrics(timeout=timeout)
         size, quota = _DB_SIZE.search(text), _QUOTA.search(text)
         if size is None or quota is None:
@@ -339,9 +348,9 @@ class Client:
         """Return the keys that begin with ``prefix``, or the first ``limit`` of them. ``b""`` matches all keys.
 
         The keys are read in pages of bounded size, all at the same revision. If a compaction removes that revision, the
-        read starts again.
+        read starts again, for at most ``_MAX_READ_ATTEMPTS`` attempts in total.
 
-        :raises InvalidInput: there are more than ``MAX_KEYS`` keys, or their values exceed ``MAX_VALUE_BYTES``.
+        :raises InvalidInput: more than ``MAX_KEYS`` keys would be returned, or their values exceed ``MAX_VALUE_BYTES``.
         """
         for _attempt in range(_MAX_READ_ATTEMPTS - 1):
             try:
@@ -352,9 +361,11 @@ class Client:
         return self._get_prefix(prefix, limit)
 
     def _get_prefix(self, prefix: bytes, limit: int) -> KeyPage:
-        """Make one attempt of ``get_prefix``: read all pages at the revision of the first page.
+        """Read the keys with a prefix, or the first ``limit`` of them, in pages at the revision of the first page.
 
-        :raises InvalidInput: there are more than ``MAX_KEYS`` keys, or their values exceed ``MAX_VALUE_BYTES``.
+        The result has all entries that were read, and the ``count`` of all keys with the prefix, even beyond ``limit``.
+
+        :raises InvalidInput: more than ``MAX_KEYS`` keys would be returned, or their values exceed ``MAX_VALUE_BYTES``.
         """
         keys = KeyRange.of_prefix(prefix)
         first = page = self.get_range(keys, limit=min(limit or _FIRST_PAGE_KEYS, _FIRST_PAGE_KEYS))
@@ -379,9 +390,9 @@ class Client:
         return _revision(self._change("KV/Put", request, timeout))
 
     def write_if(self, writes: t.Sequence[Write], *, timeout: float | None = None) -> int | None:
-        """Apply all writes in one transaction if all their conditions hold.
+        """Apply all writes in one transaction if each write's key still has the write's ``mod_revision``.
 
-        Return the new revision, or ``None`` if a condition failed and nothing was written.
+        Return the new revision, or ``None`` if a revision differs and nothing was written.
         """
         compare = [
             {"key": _base64(write.key), "target": "MOD", "result": "EQUAL", "mod_revision": str(write.mod_revision)}

@@ -43,10 +43,13 @@ class _EndpointReader:
         self.denied = False
 
     def read(self, request: t.Callable[[], _Read]) -> _Read | None:
-        """Return the result of ``request``, or ``None`` if the request failed or the reader is ``silent``.
+        """Return the result of ``request``, or ``None`` if it fails.
 
-        A failure is added to ``problems``, and rejected credentials set ``denied``. ``silent`` is set if the server is
-        unreachable or unavailable, or rejects the login. A learner's refusal sets ``silent`` without adding a problem.
+        If the reader is ``silent``, no request is made.
+
+        A ``ClientError`` or a malformed answer is added to ``problems`` once, and rejected credentials set ``denied``.
+        ``silent`` is set if the server is unreachable or unavailable, or rejects the login. A learner's refusal sets
+        ``silent`` without adding a problem.
         """
         if self.silent:
             return None
@@ -72,12 +75,16 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
     This takes up to six requests of ``timeout`` seconds each. After a successful health check, the other requests have
     a longer timeout, because they need a login.
 
-    A ``ClientError`` is never raised. Failures are described in the result's ``problem``, as is a server of another
-    cluster. A learner returns neither members nor alarms, and a server without a leader returns only its local copy of
-    the member list. A CORRUPT alarm makes the affected member unhealthy, and also every server whose alarms cannot be
-    read.
+    A ``ClientError`` is never raised. Failures are described in the result's ``problem``. If the health request itself
+    fails, or the server belongs to another cluster, the result is unhealthy and has no other data. A server of another
+    cluster also counts as ``denied``.
 
-    :param peers: if the server is the leader, also find the members to which it has no connection.
+    A learner returns neither members nor alarms, and a server without a leader returns only its local copy of the
+    member list, in ``last_known``. A CORRUPT alarm makes the affected member unhealthy, and also every server whose
+    status or alarms are not read.
+
+    :param peers: if the server is a healthy leader with other members, also find the members to which it has no
+        connection.
     """
     try:
         healthy, reason = client.healthy(timeout=timeout)
@@ -172,10 +179,16 @@ class ClusterClient:
         return self._clients[endpoint]
 
     def observe(self, *, timeout: float = 1.5) -> ObservedCluster:
-        """Check the given endpoints in parallel, and then, with ``whole``, all members that did not answer there.
+        """Check the given endpoints in parallel and then, with ``whole``, the other members.
 
-        Without a quorum, ``members`` is a server's local copy. If no server returns a member list, the members from the
-        previous call are checked, because the given server may have left the cluster since then.
+        Return the observed cluster.
+
+        Another member is checked at its first client URL, unless it has already answered or one of its URLs is a given
+        endpoint.
+
+        ``members`` is the first member list that a server returns with a quorum, or else a voter's local copy, which is
+        marked as not linearizable. If no given endpoint returns a list, the members from the previous call are checked,
+        because the given server may have left the cluster since then.
 
         :raises InvalidInput: one of the endpoints is not valid.
         """

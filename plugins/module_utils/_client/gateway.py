@@ -162,7 +162,11 @@ _TLS_ERRORS: dict[str, tuple[type[ClientError], str, str]] = {
 
 
 def gateway_path(rpc: str) -> str:
-    """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``."""
+    """Return the gateway path of a call, such as ``/v3/auth/role/grant`` for ``Auth/RoleGrantPermission``.
+
+    Calls in ``_OTHER_PATHS`` have a fixed path. Any other path is the service and the first two words of the call that
+    are not the service's name, in lower case.
+    """
     service, _slash, call = rpc.partition("/")
     words = [word for word in re.findall("[A-Z][a-z]+", call) if word != service]
     return "/v3/" + (_OTHER_PATHS.get(rpc) or "/".join([service, *words[:2]]).lower())
@@ -170,6 +174,10 @@ def gateway_path(rpc: str) -> str:
 
 def response_error(endpoint: str, subject: str, status: int, body: str) -> ClientError:
     """Build the exception, with a remedy if one is known, for a response whose HTTP status is not 200.
+
+    The class and the remedy come from the first of ``_ERROR_RULES`` whose text is in the error message. Otherwise, the
+    gRPC code decides the class, or else the HTTP status. A ``NotFound`` without a gRPC code, or with the bare message
+    ``Not Found``, advises checking the URL and whether the gateway is enabled.
 
     :param subject: the call or the path that was requested.
     :param body: an error object of the gateway (etcd 3.4 to 3.7), the error object of a stream (nested in ``error``),
@@ -219,7 +227,9 @@ def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
 def _code_and_reason(body: str) -> tuple[int, str]:
     """Return the gRPC code (0 if unknown) and the message in the body of an error response.
 
-    If the body is not a JSON object, the message is its first 300 characters, on one line.
+    The fields are ``code`` or else ``grpc_code``, and ``message`` or else ``error``. If ``error`` is an object, as in a
+    stream, they are read from that object. If the body is not a JSON object, the message is its first 300 characters,
+    on one line.
     """
     answer = json_object(body)
     if answer is None:
@@ -279,8 +289,8 @@ class GatewayTransport:
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call, and return the decoded response. ``timeout`` covers all requests that the call needs.
 
-        If a user is set, log in first. If the token has become invalid, log in again and repeat the call, at most
-        ``_MAX_LOGIN_RETRIES`` times.
+        If a user is set and there is no token yet, log in first. If the token has become invalid, log in again and
+        repeat the call, at most ``_MAX_LOGIN_RETRIES`` times.
 
         :raises ClientError: the login or the call failed.
         """
@@ -341,9 +351,11 @@ class GatewayTransport:
             return ""
 
     def _post(self, rpc: str, request: t.Mapping[str, t.Any], limit: Deadline) -> dict[str, t.Any]:
-        """Send one call with the current token, and return the decoded response.
+        """Send one call with the current token, if any, and return the decoded response.
 
-        :raises ClientError: the call failed.
+        The header ``Grpc-Timeout`` gives the server a fraction of the time that remains until ``limit``.
+
+        :raises ClientError: no response arrived, its HTTP status is not 200, or its body is not a JSON object.
         """
         milliseconds = max(1, int(limit.remaining * 1000 * _SERVER_TIMEOUT_FRACTION))
         headers = {"Content-Type": "application/json", "Grpc-Timeout": f"{milliseconds}m"}
@@ -440,9 +452,10 @@ class _Http(http.client.HTTPConnection):
 
 
 def _make_http(endpoint: str, connection: Connection) -> _Http:
-    """Create the HTTP or HTTPS connection object for an endpoint, without connecting.
+    """Create the HTTP or HTTPS connection object for an endpoint, without connecting. The default port is 2379.
 
-    :raises InvalidInput: the endpoint or a certificate file is not valid.
+    :raises InvalidInput: the endpoint is not an http or https URL with a valid host and port, it has a path, a query or
+        a user name, or a certificate file for https is not valid.
     """
     invalid = InvalidInput(
         f"{without_credentials(endpoint)!r} is not a valid endpoint.",
@@ -508,7 +521,9 @@ def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
 def _connection_error(endpoint: str, error: Exception, seconds: float, *, identified: bool | None) -> ClientError:
     """Convert a socket, TLS or HTTP error to a ``ClientError`` that explains why no response arrived.
 
-    A certificate that is not trusted or is rejected gives ``Unauthenticated``. All other errors give ``Unreachable``.
+    A server certificate that fails verification, or a TLS alert from the server, gives ``Unauthenticated``. All other
+    errors give ``Unreachable``. If the server closes the connection, the remedy suggests ``listen-client-http-urls``,
+    and also https for an http endpoint, or a client certificate if none is configured for https.
 
     :param seconds: the timeout of the call.
     :param identified: whether a client certificate is configured; ``None`` without TLS, or if the handshake did not

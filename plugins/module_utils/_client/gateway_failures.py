@@ -27,5 +27,9 @@ def is_disconnected_read(rpc: str, message: str) -> bool:
 
 
 def needs_grpc(problem: str) -> bool:
-    """Return whether the error message ``problem`` means that only gRPC can serve this client."""
+    """Return whether the error message ``problem`` means that only gRPC can serve this client.
+
+    That is the case if the message says that the HTTP gateway is disabled, contains one of ``GATEWAY_ERRORS``, or says
+    that the gateway of an https endpoint has lost the connection to its own server.
+    """
     return any(text in problem for text in (*GATEWAY_ERRORS, GATEWAY_OFF)) or _DISCONNECTED.search(problem) is not None

@@ -107,6 +107,9 @@ class GrpcTransport(GatewayTransport):
     def _make_channel(self) -> t.Any:
         """Create the gRPC channel, with the connection's certificates if the endpoint uses TLS.
 
+        Without ``ca_path``, the system's CAs are trusted. Without ``client_key``, the key is read from the certificate
+        file. The default port is 2379.
+
         :raises InvalidInput: a certificate or key cannot be read.
         """
         url = urlsplit(self.endpoint)
@@ -126,6 +129,16 @@ class GrpcTransport(GatewayTransport):
 
 def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:
     """Build the exception for a failed gRPC call, with the same class as the gateway transport would raise.
+
+    The first of these rules applies:
+
+    1. An exceeded deadline that etcd did not report itself gives ``Unreachable``.
+    2. An answer in plain HTTP gives ``NotFound``.
+    3. A message from etcd, or a code other than cancelled, unknown, internal and unavailable, is classified by
+       ``response_error``.
+    4. A message about an untrusted server certificate, a rejected client certificate or a failed handshake gives the
+       matching TLS error.
+    5. Anything else gives ``Unreachable``.
 
     :param code: the gRPC code.
     :param details: the message from etcd or from the gRPC library.
@@ -220,7 +233,11 @@ def _library_missing(error: Exception) -> LibraryMissing:
 
 
 def _read_system_cas() -> bytes | None:
-    """Return the CA certificates that Python trusts as PEM, or ``None``. By default, gRPC would use its own bundle."""
+    """Return the CA certificates that Python trusts as PEM. By default, gRPC would use its own bundle.
+
+    The result is Python's default CA file if there is one, or else the joined certificates in its default CA directory,
+    or ``None`` if there are none.
+    """
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return read_bytes(paths.cafile)

@@ -69,9 +69,11 @@ class Transport(t.Protocol):
 def local_url(environment: t.Mapping[str, str]) -> str:
     """Return the client URL at which a server with these ``ETCD_*`` variables is reachable from its own machine.
 
-    The result is empty if the server only listens on Unix sockets. Loopback without TLS is preferred, then an address
-    that other hosts use, because certificates seldom include loopback. If ``listen-client-http-urls`` is set, only
-    those URLs serve the gateway.
+    The candidates are ``listen-client-http-urls``, because only those serve the gateway if they are set, or else
+    ``listen-client-urls``, or else ``http://127.0.0.1:2379``. Wildcard addresses become loopback addresses.
+
+    Loopback without TLS is preferred, then an address that other hosts use, and last loopback with TLS, because
+    certificates seldom include loopback. The result is empty if the server only listens on Unix sockets.
     """
     listened = environment.get("ETCD_LISTEN_CLIENT_HTTP_URLS") or environment.get("ETCD_LISTEN_CLIENT_URLS")
     urls = [_connectable_url(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
@@ -106,7 +108,9 @@ _COMMON_NAME = b"\x55\x04\x03"  # the object identifier 2.5.4.3
 
 
 def common_name(path: str) -> str:
-    """Return the common name of the first certificate in a PEM file, or an empty string if it has no common name.
+    """Return the subject's common name in the first certificate of a PEM file, or an empty string if it has none.
+
+    Of several common names, the last is returned.
 
     :raises InvalidInput: the file has no readable certificate.
     """

@@ -78,8 +78,11 @@ def override_path(service: str) -> str:
 def is_suspicious(member: LocalMember, answer: Answer) -> bool:
     """Return whether an answer could be a reason to fence the member.
 
-    That is the case if it comes from another restore of the member's cluster, or from an unknown server at the address
-    of a current member. If no answer is suspicious, the peers need not be asked whether they have quorum.
+    An answer with the member's own cluster ID is never suspicious. An answer with a related cluster ID, from another
+    restore of the member's cluster, always is. Any other answer is suspicious if it comes from the address of a current
+    member, and has an unrelated cluster ID or a rejection. A peer that did not answer is not suspicious.
+
+    If no answer is suspicious, the peers need not be asked whether they have quorum.
     """
     if answer.cluster_id == member.cluster_id:
         return False
@@ -99,11 +102,14 @@ def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
 def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
     """Return why a voter must not start while its cluster is down (rule 3), or an empty string if it may start.
 
-    The reason is another restore of the cluster that may be in use, or an unknown server at a current member's address.
+    The result is always empty for a learner, or if an answer shows that the member's own cluster has quorum. Otherwise,
+    answers with the member's own cluster ID or one of its ``former_ids`` are ignored, and the first answer that shows
+    one of the following is the reason:
 
-    The result is always empty for a learner, or if an answer shows that the member's own cluster has quorum. Clusters
-    with a previous ID of this cluster are ignored. An unknown server counts only if the member has served with its
-    data.
+    * another restore of the cluster that has quorum
+    * a later restore of the cluster that has served, even without quorum
+    * an unrelated cluster or a rejection at a current member's address, but only if the member itself has served with
+      its data
     """
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:

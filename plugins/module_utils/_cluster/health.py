@@ -94,7 +94,10 @@ class ServersView(t.NamedTuple):
 
 
 def combine_endpoints(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
-    """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all alarms."""
+    """Combine the responses of a cluster's endpoints into the leader's ID, its raft index, and all distinct alarms.
+
+    The raft index is ``None`` if the leader itself has returned no status.
+    """
     statuses = [endpoint.status for endpoint in observed if endpoint.status is not None]
     leader_id = reported_leader_id(statuses)
     return ServersView(
@@ -107,14 +110,19 @@ def combine_endpoints(observed: t.Sequence[ObservedEndpoint]) -> ServersView:
 def assess_health(
     observed: t.Sequence[ObservedEndpoint], members: t.Sequence[Member] | None, linearizable: bool = True
 ) -> ClusterHealth:
-    """Assess the health of a cluster from the responses of its endpoints.
+    """Assess the health of a cluster from the responses of its endpoints, with a row for each member and the problems.
 
-    The first endpoint with a status determines the cluster ID. If the member list is unknown, for example without
-    credentials, or if some voters were not checked, a single healthy endpoint proves that there is a quorum, because
-    its health check is a linearizable read.
+    The first endpoint with a status determines the cluster ID. Endpoints of other clusters are left out of the rows.
+
+    * ``has_quorum`` needs a majority of healthy voters. If the member list is unknown, for example without credentials,
+      one healthy endpoint is enough, and if some voters were not checked, one healthy voter is enough, because a health
+      check is a linearizable read.
+    * ``healthy`` needs a quorum, no endpoint of another cluster, and no CORRUPT alarm.
+    * ``complete`` also needs every endpoint and every member to be healthy.
 
     :param members: the member list, or ``None`` if it is unknown.
-    :param linearizable: false if the member list is one server's own copy, which may be outdated.
+    :param linearizable: false if the member list is one server's own copy, which may be outdated. This only adds a
+        problem.
     """
     cluster_id = next((endpoint.status.cluster_id for endpoint in observed if endpoint.status is not None), "")
     others = [
@@ -164,10 +172,14 @@ def downgrade_target(observed: t.Iterable[ObservedEndpoint]) -> str:
 def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> MemberHealth | None:
     """Return the member to transfer leadership to, or ``None`` if no transfer is necessary.
 
-    :param to: the name or ID of the desired leader. The default is the healthy voter with the least lag.
+    A leader must be known in any case. No transfer is necessary if neither ``to`` nor ``away_from`` is set, if ``to``
+    is already the leader, or if ``away_from`` is set and is not the leader, even if ``to`` is set too. Otherwise, the
+    result is ``to``, or by default the healthy voter with the least lag other than the leader.
+
+    :param to: the name or ID of the desired leader.
     :param away_from: the name or ID of a member that must not be the leader.
-    :raises InvalidInput: the named member does not exist, or the desired leader is a learner.
-    :raises Refused: no leader is known, or no suitable member is healthy.
+    :raises InvalidInput: a named member does not exist or is ambiguous, or the desired leader is a learner.
+    :raises Refused: no leader is known, the desired leader is not healthy, or no other voter is healthy.
     """
     if now.leader is None:
         text = " ".join(("The cluster has no known leader.", *now.problems))
@@ -195,7 +207,8 @@ def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> M
 def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:
     """Return the reasons why a switchover to the members with the IDs ``coming`` cannot start now, as clauses.
 
-    The reasons are any alarm in the cluster, and each of these members that is unlisted, unhealthy or too far behind.
+    There is a reason for each alarm in the cluster, and for each of these members that is not in the member list, is
+    unhealthy, or is more than ``MAX_PROMOTION_LAG_ENTRIES`` behind. An unknown lag is not an obstacle.
     """
     rows = {row.id: row for row in now.rows}
     found = [
@@ -215,7 +228,9 @@ def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[
 
 
 def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
-    """Return the member with the name or ID ``wanted``.
+    """Return the member with the name ``wanted`` or, if no member has that name, with that ID.
+
+    The ID may have upper-case letters and leading zeros.
 
     :raises InvalidInput: no member matches, or several members do.
     """
@@ -234,7 +249,8 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
 def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
     """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match.
 
-    Endpoints are matched by member ID, or by client URL if they have returned no status.
+    Endpoints are matched by the member ID in their status. Only if none matches, the endpoints without a status are
+    matched by the member's client URLs.
     """
     urls = {url.rstrip("/") for url in member.client_urls}
     own = [endpoint for endpoint in observed if endpoint.status is not None and endpoint.status.member_id == member.id]
@@ -243,7 +259,14 @@ def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> Ob
 
 
 def member_health(member: Member, endpoint: ObservedEndpoint | None, view: ServersView) -> MemberHealth:
-    """Build the health entry of a member from its endpoint's responses. ``endpoint`` is ``None`` if not checked."""
+    """Build the health entry of a member from the member list and its endpoint's responses.
+
+    The entry has the member's status, role, version, own alarms and problem. ``lag`` is how many raft entries the
+    member is behind the leader, at least 0, or ``None`` if either index is unknown.
+
+    :param endpoint: ``None`` if the member was not checked. The member then counts as unhealthy, and only has a problem
+        if it has never been started.
+    """
     status = endpoint.status if endpoint is not None else None
     lag = None
     if status is not None and view.leader_index is not None:
@@ -262,7 +285,12 @@ def member_health(member: Member, endpoint: ObservedEndpoint | None, view: Serve
 
 
 def _role(member: Member, endpoint: ObservedEndpoint | None, leader_id: str) -> str:
-    """Return the member's role: leader, follower, learner, unstarted, unreachable, or unknown if access is denied."""
+    """Return the member's role.
+
+    If its endpoint has returned a status, the role is ``learner``, ``leader`` or ``follower``. Otherwise it is
+    ``unstarted`` if the member has never been started, ``unreachable`` if it was not checked or has returned no version
+    either, and else ``unknown``, as when access is denied.
+    """
     if endpoint is not None and endpoint.status is not None:
         if endpoint.status.is_learner:
             return "learner"

@@ -83,8 +83,14 @@ class Lock:
     def _claim(self) -> str:
         """Write the lock key if the lock is free, has expired, or belongs to this run.
 
-        A new lease is granted unless the last lease is only a few seconds old, and the previous lease is revoked after
-        the write. Return an empty string on success, otherwise the current holder.
+        A new lease is granted unless the last lease is younger than ``RENEW_INTERVAL_SECONDS``, and the previous lease
+        is revoked after a successful write. The write is conditional on the key's revision. If it fails, the key is
+        read, and the write is tried once more unless another run holds the lock.
+
+        Return an empty string on success. Otherwise return the other holder, after which this run no longer counts as
+        holding the lock, or ``an unknown run`` if both writes failed.
+
+        :raises ClientError: a request failed.
         """
         self._tried = self._monotonic()
         if not self._leases or self._tried - self._granted >= RENEW_INTERVAL_SECONDS:

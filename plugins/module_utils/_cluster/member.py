@@ -118,11 +118,13 @@ class _Reconciler:
     def attempt(self, call_timeout: float) -> MemberResult | QuorumError | None:
         """Observe the cluster, and request at most one change.
 
-        Return a ``MemberResult`` if the member is reconciled, an error that describes a temporary obstacle, or ``None``
-        if etcd has accepted a change and another attempt must follow.
+        Return a ``MemberResult`` if the member already has the desired state, or has just been added. Return ``None``
+        if etcd has accepted any other change, so that another attempt must follow. Return an error for a temporary
+        obstacle: no member list, a change that has to wait, another run's lock, or a request that may succeed later.
 
-        The cluster lock is acquired before a change. A dry run returns the predicted result instead, and raises an
-        obstacle that waiting may not remove.
+        Before a change, the cluster lock is acquired, if there is one, and the cluster is observed again. A dry run
+        returns the predicted result instead, and raises an obstacle that waiting may not remove, including a missing
+        member list.
 
         :raises QuorumError: the obstacle is permanent.
         """
@@ -164,11 +166,12 @@ class _Reconciler:
         return None
 
     def _acquire_lock(self, lock: Lock, now: ClusterHealth) -> QuorumError | None:
-        """Try to acquire the cluster lock.
+        """Try to acquire the cluster lock through the healthy voters.
 
-        Return ``None`` to proceed, or an error that says why the change must wait.
+        Return ``None`` to proceed, or else the obstacle.
 
-        If the user may not write the lock key, or the database is full, proceed without a lock.
+        The obstacle is a ``Refused`` that names the other holder, or the error of a failed request. If the user may not
+        write the lock key, or the database is full, return ``None`` and use no lock from then on.
         """
         try:
             holder = lock.take([self._cluster.client(row.endpoint) for row in _healthy_voters(now)])
@@ -184,8 +187,10 @@ class _Reconciler:
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
         """Return the cluster's health and its linearizable member list.
 
+        If the observation has no linearizable list, the healthy endpoints are asked for it again.
+
         :raises _NoMemberList: no member can return the list at present.
-        :raises Refused: the endpoints belong to different clusters.
+        :raises Refused: the endpoints that have returned a member list belong to different clusters.
         :raises ClientError: the user may not read the list.
         """
         observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT_SECONDS)
@@ -226,7 +231,10 @@ class _Reconciler:
         raise _NoMemberList(problem.message, remedy=problem.remedy, **problem.details) from problem
 
     def _is_confirmed(self, now: ClusterHealth) -> bool:
-        """Return whether the desired member is a learner whose server is healthy and reports the member's ID."""
+        """Return whether the desired member is a learner whose server is healthy and reports the member's ID.
+
+        If the server has returned no status as a learner, its ID is requested separately. A failed request gives false.
+        """
         row = find(self._desired, now.rows)
         if row is None or not row.is_learner or not row.healthy or not row.endpoint:
             return False
@@ -241,7 +249,10 @@ class _Reconciler:
     def _server_for(self, now: ClusterHealth, step: MemberChange) -> MemberHealth:
         """Choose the member to send a change to: the leader first, and the next healthy voter after each failure.
 
-        The affected member is avoided if possible. A leadership transfer always goes to the current leader.
+        The affected member is left out unless it is the only healthy voter. A step with ``server_id``, which is a
+        leadership transfer, always goes to that member.
+
+        :raises Unavailable: the step has no ``server_id``, and no voter is healthy.
         """
         if step.server_id:
             return next(row for row in now.rows if row.id == step.server_id)
@@ -252,9 +263,12 @@ class _Reconciler:
         return voters[self._failures % len(voters)]
 
     def _obstacle(self, error: ClientError, now: ClusterHealth) -> QuorumError:
-        """Return the error to report if a temporary failure persists until the timeout.
+        """Return the error to report if a temporary failure persists until the timeout, or raise a permanent failure.
 
-        :raises ClientError: the failure is permanent, so ``error`` is raised again.
+        A rejection that ``explain`` knows as temporary becomes a ``Refused`` with its explanation and remedy. Any other
+        ``Unavailable`` or ``Unreachable`` error is returned unchanged.
+
+        :raises ClientError: ``error`` itself, in all other cases.
         """
         explanation = explain(str(error.details.get("reason", "")), self._desired, now)
         if explanation is not None:
@@ -298,9 +312,12 @@ def _identity(member: Member | None) -> t.Any:
 def _predict(
     desired: DesiredMember, now: ClusterHealth, members: tuple[Member, ...], step: MemberChange
 ) -> MemberResult:
-    """Return the result that the change would have, for check mode.
+    """Return the result that check mode reports: the member list once the member has its desired state.
 
-    :raises Refused: there is an obstacle that waiting may not remove.
+    The member is added without an ID or name, is removed, or gets its desired peer URLs and is promoted if it should be
+    a voter. The result is always marked as changed, and includes the warnings.
+
+    :raises Refused: the step is a wait without a following step (``then``), so waiting may not remove the obstacle.
     """
     if step.kind == "wait" and not step.then:
         raise Refused(step.reason, remedy=step.remedy)
@@ -320,7 +337,11 @@ def _predict(
 
 
 def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None) -> t.Iterator[str]:
-    """Yield warnings for a learner that the cluster's versions cannot promote safely, or an unstarted voter."""
+    """Yield the warnings about a member's desired state, or none if ``member`` is ``None``.
+
+    A desired learner gets a warning if any member's version is too old to promote learners safely. A desired voter gets
+    a warning if it has never been started.
+    """
     if member is None:
         return
     old = too_old_to_promote(now.rows)

@@ -88,9 +88,9 @@ Entry = t.TypeVar("Entry", Member, MemberHealth)
 
 
 def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
-    """Return the member with the desired ID or, if no ID is set, the desired peer URLs. Return ``None`` if absent.
+    """Return the member with the desired ID or, if no ID is set, with exactly the desired peer URLs, or ``None``.
 
-    :raises Refused: a member has some of the peer URLs, but not exactly the same set.
+    :raises Refused: no ID is set and no member matches exactly, but a member has some of the peer URLs.
     """
     if desired.id:
         return next((row for row in rows if row.id == desired.id), None)
@@ -110,8 +110,15 @@ def find(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
 def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
     """Return the next change that brings the member closer to its desired state, or ``done`` or ``wait``.
 
-    The change adds a missing member, updates its peer URLs, promotes a learner, or removes the member, after a
-    leadership transfer if it is the leader.
+    The first of these rules applies. Each change may be a ``wait`` instead, if it is not safe yet.
+
+    1. With the state ``absent``, the member is removed, after a leadership transfer if it is the leader. A missing
+       member is ``done``.
+    2. A missing member is added.
+    3. Desired peer URLs that differ from the member's are updated.
+    4. With the state ``voter``, a learner is promoted, and a voter is ``done``.
+    5. With the state ``learner``, a learner is ``done``. So is a voter if peer URLs are set, because a repeated run may
+       find the learner already promoted. A voter that is only specified by ID is refused.
 
     :param now: the cluster's health, based on its linearizable member list.
     :param confirmed: the member's server is healthy, and has just reported the member's ID.
@@ -150,6 +157,9 @@ def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ..
 def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
     """Return ``add`` for a missing member, or ``wait`` if too few voters are healthy for another voter.
 
+    A learner is always added. A voter is only added directly if a member's version is too old to promote learners
+    safely. The healthy voters must then be a quorum of the enlarged cluster, unless there is only one voter so far.
+
     :raises Refused: the member was specified by ID, or is to be added as a voter although it could join as a learner.
     """
     adds_voters = bool(too_old_to_promote(now.rows))
@@ -179,9 +189,12 @@ def _add(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
 
 
 def _promote(now: ClusterHealth, row: MemberHealth, *, confirmed: bool) -> MemberChange:
-    """Return ``promote`` for a ``confirmed`` learner, ``wait`` for any other learner, and ``done`` for a voter.
+    """Return ``done`` for a voter, ``promote`` for a ``confirmed`` learner, and ``wait`` for any other learner.
 
-    :raises Refused: a member's version is too old to promote learners safely.
+    The wait has ``promote`` as its next step, and says whether the learner is unstarted, unidentified or unhealthy.
+
+    :raises Refused: the member is a learner, confirmed or not, and any member's version is too old to promote learners
+        safely.
     """
     if not row.is_learner:
         return DONE
@@ -254,9 +267,11 @@ def _update(desired: DesiredMember, now: ClusterHealth, member: MemberHealth) ->
 
 
 def _remove(now: ClusterHealth, member: MemberHealth) -> MemberChange:
-    """Return ``remove``, or ``wait`` if the remaining voters would have no quorum.
+    """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``.
 
-    For a healthy leader, return ``lead`` to transfer the leadership first.
+    A learner is always removed at once. For a voter, the step is ``wait`` if the other voters would have no healthy
+    quorum among themselves. Otherwise, a healthy leader gets ``lead``, which first transfers the leadership to the
+    healthy voter with the least lag, and any other voter gets ``remove``.
 
     :raises Refused: the member is the only voter.
     """
@@ -330,7 +345,10 @@ _STALE_VIEW_ERRORS = (
 
 
 def _update_promotes(row: MemberHealth) -> bool:
-    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change."""
+    """Return whether the member's etcd version has the bug that promotes a learner whose peer URLs change.
+
+    The bug is in all versions before 3.5.31, and in 3.6 before 3.6.12. An unknown version gives false.
+    """
     version = Version.parse_or_none(row.version)
     if version is None:
         return False

@@ -42,7 +42,10 @@ class Access:
 
     @classmethod
     def of(cls, database: Database) -> Access:
-        """Read the users, roles and authentication status from a database."""
+        """Read the users, roles and authentication status from a database.
+
+        The result has each user's roles, each role's key ranges, and the authentication revision, which defaults to 1.
+        """
         about = {entry.key: entry.value for entry in database.entries(b"auth")}
         users = {entry.key: frozenset(_repeated(entry.value, 3)) for entry in database.entries(b"authUsers")}
         roles = {
@@ -87,7 +90,10 @@ class Access:
         return message(asked, 1) in self.users
 
     def grant_role(self, asked: Fields) -> bool:
-        """Grant a role to a user if both exist. Return whether the user gained the role."""
+        """Grant a role to an existing user, and return whether the user gained the role.
+
+        The role must exist too, except for the role root, which can always be granted.
+        """
         name, role = message(asked, 1), message(asked, 2)
         if name not in self.users or role in self.users[name] or (role != _ROOT and role not in self.roles):
             return False
@@ -100,7 +106,10 @@ class Access:
         return not (self.enabled and name == role == _ROOT) and _revoke(self.users, name, role)
 
     def delete_role(self, asked: Fields) -> bool:
-        """Delete a role from the store and from all users, if etcd allows that. Return whether it was deleted."""
+        """Delete a role from the store and from all users, and return whether it was deleted.
+
+        Nothing changes if the role does not exist, or if it is the role root and authentication is enabled.
+        """
         name = message(asked, 1)
         if (self.enabled and name == _ROOT) or self.roles.pop(name, None) is None:
             return False
@@ -108,7 +117,12 @@ class Access:
         return True
 
     def grant_permission(self, asked: Fields) -> bool:
-        """Add a key range to a role. Return false if the role does not exist or the range is not valid."""
+        """Add a key range to a role, and return true, even if the role already had the range.
+
+        Return false without a change if the role does not exist or, unless ``any_range`` is set, if the range is
+        invalid. A valid range has a non-empty first key, and an end that is empty, a zero byte, or greater than the
+        first key.
+        """
         role, keys = message(asked, 1), _permission_range(message(asked, 2))
         first, end = keys
         is_valid = bool(first) and (end in (b"", b"\0") or end > first)
@@ -181,10 +195,11 @@ class Membership:
     def apply(self, request: Request) -> bool | None:
         """Apply a membership change as etcd does, and return whether it succeeded.
 
-        Return ``None`` for an additional learner, because etcd's setting ``max-learners`` decides in that case.
+        The change adds, promotes, updates or removes a member. It fails without an effect for a removed ID, an ID that
+        is added twice or is unknown, the peer URL of another member, and the promotion of a voter.
 
-        The change adds, promotes, updates or removes a member. It fails for a removed ID, an ID that is added twice or
-        is unknown, the peer URL of another member, and the promotion of a voter.
+        A learner that is added while there is another learner is recorded, but the result is ``None``, because etcd's
+        setting ``max-learners`` decides in that case.
         """
         change = fields(request.body)
         kind, identifier = number(change.get(2)), number(change.get(3))
@@ -236,9 +251,12 @@ def is_simulated(request: Request) -> bool:
 def find_applied(requests: t.Iterable[Request], before: State, after: State) -> dict[int, bool]:
     """Map the raft index of each applied authentication or membership request to whether that result is certain.
 
-    The requests are simulated on a copy of ``before``, both with and without the empty key ranges that etcd 3.4
-    accepts. A request that was certainly rejected is omitted. If the simulation does not lead to the state ``after``,
-    all requests for the part that differs are included as uncertain (``False``).
+    The requests are simulated on a copy of ``before``. A second simulation also allows the invalid key ranges that etcd
+    3.4 accepts, and is used if only that simulation leads to the state ``after``.
+
+    Membership and authentication are then compared with ``after`` separately. If a part differs, all its requests are
+    included as uncertain (``False``). If a part matches, its rejected requests are omitted, and its other requests are
+    certain, except for the addition of a further learner.
     """
     own = [request for request in requests if is_simulated(request)]
     states = [copy.deepcopy(before), copy.deepcopy(before)]

@@ -57,9 +57,10 @@ def writes(changes: t.Iterable[KeyRevision], prefixes: tuple[bytes, ...]) -> t.I
 
 
 def previous_revisions(database: Database, changes: t.Iterable[KeyRevision]) -> dict[KeyRevision, KeyRevision]:
-    """Map each change to the previous revision of its key, if the key existed and the database still has that revision.
+    """Map each change to the previous revision of its key. A change that created its key is left out.
 
-    Most previous revisions are recent, so the search starts near the changes and only goes further back if needed.
+    A change is also left out if the database no longer has an earlier revision of the key. Most previous revisions are
+    recent, so the search starts near the changes and only goes further back if needed.
     """
     wanted = {change for change in changes if change.version != 1}
     keys = {change.key for change in wanted}
@@ -85,7 +86,12 @@ def match_writes(
     *,
     accepted: bool = True,
 ) -> t.Iterator[Made]:
-    """Yield each write with the requests that can have made it: usually one request, or none if no request fits.
+    """Yield each write, in order, with the requests that can have made it: usually one, or none if no request fits.
+
+    Requests and writes are both in the order in which etcd applied them, and a request makes at most one write.
+    ``outcome`` says whether a request can have made the next write, or can have changed nothing. If both are possible,
+    both interpretations are followed until later requests decide, up to a difference of ``_MAX_AMBIGUOUS_WRITES``
+    writes. At the end, the interpretations that explain the most writes count.
 
     :param leases: the lease of each key before the first write. This dictionary is updated.
     :param read: a function that reads bytes from the database file by offset and size.
@@ -97,7 +103,11 @@ def match_writes(
     ends = {0}  # how many writes the requests so far can have made
 
     def outcome_after(made: int, request: Request) -> Outcome:
-        """Return what a request can have done if the requests before it have made ``made`` writes."""
+        """Return what a request can have done if the requests before it have made ``made`` writes.
+
+        A lease revocation is checked against the leases after those writes. If no write is left, the request has
+        changed nothing.
+        """
         of_keys: t.Mapping[bytes, int] = leases
         if request.field == REVOKE:
             before = (write for number, write in ahead.items() if number < made)
@@ -141,9 +151,11 @@ class _Step(t.NamedTuple):
 
 
 def _possible_requests(steps: t.Sequence[_Step], ends: t.Collection[int]) -> dict[int, list[Request]]:
-    """Map the number of each write to the requests that can have made it.
+    """Map the number of each write to the requests that can have made it, in the order of the requests.
 
-    Only interpretations count in which the total number of writes after the last step is in ``ends``.
+    Each step has a request and, for each possible number of earlier writes, whether the request can have made the next
+    write or can have changed nothing. The steps are traced backwards, so that a request only counts if the total number
+    of writes after the last step can then be in ``ends``.
     """
     found: dict[int, list[Request]] = {}
     for request, outcomes in reversed(steps):

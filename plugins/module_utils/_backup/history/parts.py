@@ -33,8 +33,12 @@ def choose_parts(
 ) -> tuple[list[Part], list[Span]]:
     """Return the parts to replay for the time from ``since`` to ``until``, and the gaps between them, both in order.
 
-    Where chains overlap, the chain that continues longest is used. Each part starts at the last snapshot before its
-    time, so it also contains earlier entries. Gaps of less than a second are ignored.
+    Starting at ``since``, the chain that can restore the earliest remaining time is used to its end. Among several such
+    chains, the chain that continues longest wins. Each chain is used at most once, and is skipped if no replay can be
+    planned for it.
+
+    Each part starts at the last snapshot before its time, so it also contains earlier entries. The gaps include
+    uncovered time at both ends. Gaps of less than a second are ignored.
     """
     remaining, found, gaps, reached = list(chains), [], [], since
     while reached < until:
@@ -59,7 +63,12 @@ def choose_parts(
 
 
 def _replay(chain: Chain, taken: t.Sequence[Snapshot], since: float, until: float) -> Replay | None:
-    """Plan a chain's replay from the last intact snapshot before ``since`` to ``until``, or return ``None``."""
+    """Plan a chain's replay from the last intact snapshot before ``since``, or return ``None`` if there is no base.
+
+    ``since`` is raised to the end of the chain's first piece if it is earlier. A chain that starts at the bootstrap
+    needs no snapshot. The replay ends with the first piece that reaches ``until`` and whose end can be restored, or
+    else at the end of the chain.
+    """
     first = None
     with contextlib.suppress(SnapshotError):
         first = choose_intact_replay([chain], taken, max(since, chain.pieces[0].until))
@@ -101,7 +110,8 @@ def find_entry_time(all_chains: t.Iterable[Chain], entry: str) -> float | None:
     """Return when the archiver saw a WAL entry, or ``None`` if the chains lack the entry or its exact time.
 
     ``entry`` has the form ``CLUSTER_ID-INDEX``. Of several entries with this index, the last entry counts, because a
-    new leader has replaced the others.
+    new leader has replaced the others. A time is not exact if it is from the archiver's first read of the chain, or is
+    before the piece's ``timed_from``.
     """
     cluster_id, _dash, number = entry.partition("-")
     index, found = int(number or 0), None  # an unknown entry is an empty string

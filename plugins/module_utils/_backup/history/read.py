@@ -121,10 +121,11 @@ class Refusals(t.NamedTuple):
 
     @classmethod
     def of(cls, log: t.Iterable[str]) -> Refusals:
-        """Collect the rejected requests from a server's log lines.
+        """Collect the IDs of the rejected requests from a server's log lines.
 
-        The result is incomplete if etcd may have dropped messages. One second of its rate limit can span two seconds of
-        the timestamps, so half the limit is the threshold.
+        The result is marked as incomplete if any one second has at least half of ``_MAX_MESSAGES_PER_SECOND``
+        rejections, because etcd may then have dropped messages. One second of its rate limit can span two seconds of
+        the timestamps.
         """
         found = [match.groups() for match in map(_REFUSED.search, log) if match]
         most = max(collections.Counter(second for second, _id in found).values(), default=0)
@@ -168,8 +169,10 @@ class _Portion:
     def adapt(self, _piece: Piece, content: Content, records: bytes) -> bytes:
         """Record the requests, member names and times of a piece, and return its records for the replay.
 
-        The requests and times of entries that a new leader has replaced are dropped. Compactions that would remove
-        revisions of this portion are left out of the returned records.
+        The requests and times of entries that a new leader has replaced are dropped. A time is recorded as exact if it
+        is after the archiver's first read of the WAL and not before the piece's ``timed_from``. An earlier time is
+        raised to ``timed_from``. Compactions that would remove revisions of this portion are left out of the returned
+        records.
         """
         while content.first and self._times and self._times[-1].last >= content.first:
             self._times.pop()
@@ -253,7 +256,14 @@ class Reader:
             self._reached[replay.base.cluster_id] = replay.index
 
     def _skip(self, programs: Binaries, replay: Replay, data_dir: str, reached: int) -> int:
-        """Replay the pieces from before the wanted time without reading their changes. Return the index reached."""
+        """Replay the pieces from before the wanted time without reading their changes. Return the index reached.
+
+        A temporary etcd server applies these pieces to ``data_dir`` in portions, until at most three of their committed
+        entries remain. Nothing is replayed if no piece or every piece is that early, or if the early pieces already
+        reach the replay's last index.
+
+        :param reached: the raft index that ``data_dir`` has already applied.
+        """
         since = self._wanted.since - _POLL_SECONDS - 1  # the names of pieces have whole seconds
         early = list(itertools.takewhile(lambda piece: piece.until < since, replay.pieces))
         later = replay.pieces[len(early) :]
@@ -283,7 +293,7 @@ class Reader:
         self._record_names({member_id: about.get("name", "") for member_id, about in members.items()})
 
     def _record_names(self, names: t.Mapping[str, str]) -> None:
-        """Record member names by ID, and by the last four digits of the ID, which is all that a request has."""
+        """Record non-empty member names by ID, and by the ID's last four digits, which is all that a request has."""
         for member_id, name in names.items():
             if name:
                 self._names.update({member_id: name, member_id.zfill(16)[-4:]: name})
@@ -299,8 +309,10 @@ class Reader:
     ) -> t.Iterator[_Event]:
         """Return the events that the requests caused, in WAL order.
 
-        Requests in ``refusals`` are skipped, as are authentication and membership requests that are not in ``done``.
-        ``leases`` is updated while the result is consumed.
+        There is an event for each write in the database after ``revision``, with the requests that can have made it,
+        and for each request that does not concern keys. Requests in ``refusals`` are skipped, as are authentication and
+        membership requests that are not in ``done``. An event is uncertain if ``done`` says so, or if it is a
+        compaction and ``refusals`` is incomplete. ``leases`` is updated while the result is consumed.
 
         :param done: the result of ``find_applied`` for these requests.
         :param revision: the revision before the first request.
@@ -327,7 +339,12 @@ class Reader:
     def _add(self, portion: _Portion, events: t.Iterable[_Event], database: Database) -> None:
         """Convert the events that match the filter to ``Effect`` objects, and add them to ``changes``.
 
-        Events that an earlier part has covered are skipped. Each match increases ``total``, even beyond the limit.
+        Events that an earlier part has covered are skipped. Each match increases ``total``, but is only added while
+        ``is_full`` is false, and only the last ``limit`` matches of a call are added.
+
+        An effect has the event's time, users and members and, for a write, its keys with their previous revisions. If
+        the requests that can have caused an event are ``_POLL_SECONDS`` or more apart, the effect has no WAL entry, and
+        its time is not exact.
         """
         picked: collections.deque[tuple[_Event, _Time, int]] = collections.deque(maxlen=self._wanted.limit)
         revision, former_part = 0, self._reached.get(portion.cluster_id, -1)
@@ -354,7 +371,11 @@ class Reader:
             self.changes.append(self._with_keys(change, event.write, former, database) if event.write else change)
 
     def _is_wanted(self, event: _Event, moment: _Time) -> bool:
-        """Return whether an event matches the wanted kinds, time span, key prefixes and user."""
+        """Return whether an event matches the wanted kinds, time span, key prefixes and user.
+
+        The time span is extended by ``_POLL_SECONDS`` at its start. The prefixes only apply to writes, which need at
+        least one matching key. If a user is wanted, any of the event's possible requests must be from that user.
+        """
         wanted = self._wanted
         return (
             event.kind in wanted.kinds
@@ -366,7 +387,13 @@ class Reader:
     def _with_keys(
         self, change: Effect, write: Write, former: t.Mapping[KeyRevision, KeyRevision], database: Database
     ) -> Effect:
-        """Return ``change`` with the key changes of a write. ``former`` maps each to the key's previous revision."""
+        """Return ``change`` with a write's matching keys: their common prefix, their count, and the shown key changes.
+
+        Each change in ``write.own`` is ``deleted``, ``created`` or ``changed``, and has its new and previous size. The
+        values are only read from the database if they are wanted.
+
+        :param former: the previous revision of the key for each key change.
+        """
 
         def value(of: KeyRevision | None) -> str | None:
             """Return a revision's value as a string, or ``None`` if it has no value or values are not wanted."""
@@ -384,7 +411,10 @@ class Reader:
 
 
 def _key_events(made: t.Iterable[Made]) -> t.Iterator[_Event]:
-    """Convert writes and their requests to events. A write without a request has the index of the previous event."""
+    """Convert each write and its possible requests to an event with the raft index of the last of these requests.
+
+    A write without a request has the index of the previous event, or 0 if it is the first.
+    """
     index = 0
     for write, requests in made:
         index = requests[-1].entry if requests else index

@@ -92,7 +92,11 @@ class Write(t.NamedTuple):
 
 
 def decode_request(entry: Fields) -> Request | None:
-    """Decode the request in a WAL entry. Return ``None`` for an entry without a request, or with a v2 request."""
+    """Decode the request in a WAL entry: its raft index, ID, user, type (``field``) and body.
+
+    A raft configuration change gives a request with the ``field`` 0 and no user. Any other entry without a request
+    header, such as an empty entry or a v2 request, gives ``None``.
+    """
     index, data = number(entry.get(3)), message(entry, 4)
     if number(entry.get(1)):
         return Request(index, number(fields(data).get(1)), "", 0, data)
@@ -107,7 +111,11 @@ def decode_request(entry: Fields) -> Request | None:
 
 
 def decode_member_name(entry: Fields) -> tuple[str, str]:
-    """Return the ID and name of the member that an entry publishes or changes. Missing values are empty strings."""
+    """Return the hexadecimal ID and the name of the member that an entry publishes or changes.
+
+    The entry may be a v3 or v2 request that publishes a member's attributes, or a raft configuration change. The name
+    is empty if the entry has none. Any other entry gives two empty strings.
+    """
     data = fields(message(entry, 4))
     published, former = fields(message(data, PUBLISHED)), _V2_PUBLISH_PATH.match(message(data, 3))
     if published:
@@ -143,6 +151,13 @@ def outcome(
 ) -> Outcome:
     """Determine whether a request can have made ``write``, the next write in the database, or can have changed nothing.
 
+    A lease revocation has made the write if all changes delete keys of that lease, and has otherwise changed nothing.
+
+    A put, delete or transaction can have made the write if its operations explain all changes. It can have changed
+    nothing if its operations allow that, as an empty branch does, or if etcd may have rejected it: ``accepted`` is
+    false, and the request is from a user other than root or is a put that needs an existing key. Other requests change
+    no keys.
+
     :param leases: the lease of each key before the write.
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd did not reject the request.
@@ -175,7 +190,12 @@ Ends = t.Set[int]  # the possible numbers of a write's changes that the operatio
 
 
 def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
-    """Advance each position in ``begins`` at which the write's next change matches this put. Drop the others."""
+    """Advance each position in ``begins`` at which the write's next change matches this put. Drop the others.
+
+    The positions are indexes into ``write.changes``. A change matches if it is not a deletion, and has the put's key,
+    lease and value. The lease is not compared if the put has ``ignore_lease``, nor the value if it has
+    ``ignore_value``.
+    """
     put = fields(body)
     key, value, lease = message(put, 1), message(put, 2), number(put.get(3))
     return {

@@ -132,10 +132,13 @@ class Binaries:
     def restore(self, path: str, data_dir: str, *options: str) -> None:
         """Create a data directory from a snapshot, and verify the snapshot's checksum.
 
-        The options ``--bump-revision`` and ``--mark-compacted`` are dropped if the binary is too old for them, as in
-        etcd 3.4. The parent of ``data_dir`` must be private, see ``scratch_directory``.
+        etcdutl, or etcdctl if etcdutl is missing, runs as ``owner`` and restores into a temporary directory, which only
+        becomes ``data_dir`` after a success. If the binary does not know ``--bump-revision``, as in etcd 3.4, it runs
+        again without that option and ``--mark-compacted``. The parent of ``data_dir`` must be private, see
+        ``scratch_directory``.
 
-        :raises SnapshotError: the snapshot is damaged, or there is not enough disk space.
+        :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
+            fails for another reason.
         """
         program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can restore
         with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(data_dir)) as scratch:
@@ -223,8 +226,9 @@ def require_trusted_binary(path: str) -> None:
 def instance_binaries(config_dir: str) -> Binaries:
     """Return the etcd binaries of an instance, with the connection from its ``etcdctl.env``.
 
-    The user and password come from this process's environment, and the data directory from ``etcd.env``. For a
-    container instance, the binaries are first copied from its image.
+    The binaries are in ``release`` in ``config_dir``. If that directory does not exist, they are copied from the image
+    in ``container.env``. The user and password come from this process's environment, and the data directory from
+    ``etcd.env``.
 
     :raises SnapshotError: no instance is installed in ``config_dir``.
     """
@@ -257,9 +261,12 @@ def _login() -> dict[str, str]:
 def copy_image_binaries(image: str, config_dir: str) -> str:
     """Return the directory below ``config_dir`` with the etcd binaries of an image, copying them on first use.
 
-    The binaries are copied from a temporary Podman or Docker container. In the sandbox of the backup units, a transient
-    systemd unit does that. When an existing copy is used, copies from other images that were not used for a day are
-    removed.
+    An existing copy is used unless it has an empty file. It is then marked as used, and copies from other images that
+    were not used for a day are removed.
+
+    Otherwise, etcd, etcdctl and, if present, etcdutl are copied from the image's ``PATH`` in a temporary container,
+    with Podman or else Docker. The image is never pulled. In the sandbox of the backup units, a transient systemd unit
+    makes the copy.
 
     :raises SnapshotError: no container engine has the image, or the image lacks etcd or etcdctl.
     """
@@ -372,9 +379,10 @@ def read_variables(path: str) -> dict[str, str]:
 
 
 def failure_reason(problem: str, code: int) -> str:
-    """Extract the last error message from a binary's stderr (``problem``), as a sentence.
+    """Return the last line of a binary's stderr (``problem``) as a sentence, ignoring stack traces and empty lines.
 
-    Stack traces and the JSON of etcd's log format are removed. Without any output, the exit code is reported.
+    If the line is in etcd's JSON log format, its field ``error``, or else ``msg``, is used. Without any output, the
+    exit code is reported.
     """
     lines = [line.strip() for line in _TRACE.sub("", problem).splitlines() if line.strip()]
     last = lines[-1] if lines else f"exit code {code}"

@@ -26,8 +26,13 @@ LOCK_TIMEOUT_SECONDS = 6 * 3600.0  # fetching a large snapshot from a repository
 def is_safe(path: str) -> bool:
     """Return whether only root can change the directory that ``path`` leads to.
 
-    A network share may store root's files under another owner (``root_squash``, ``uid=``). That owner counts as root
-    there, and is determined by creating a temporary file.
+    The result is true if ``find_untrusted`` finds nothing. Otherwise, the directory may be on a network share that
+    stores root's files under another owner (``root_squash``, ``uid=``). That owner is determined by creating a
+    temporary file. The result is false if that fails, or if the file belongs to this process's user.
+
+    On such a share, each directory from the nearest existing directory up to the untrusted directory must belong to
+    root or to the mapped owner. It must not be writable by all users or by a group other than root's and the mapped
+    group, unless it is a parent directory with the sticky bit.
     """
     untrusted = find_untrusted(path)
     if untrusted is None:
@@ -58,8 +63,10 @@ def is_safe(path: str) -> bool:
 def verify_directory(path: str, service_user: str = "") -> bool:
     """Verify a backup directory without changing it. Return whether ``make_directory`` has to give it to root.
 
-    :raises Refused: a user other than root and ``service_user`` can change the directory, or a user other than root can
-        change a directory above it.
+    The result is false if ``is_safe`` accepts the directory. It is true if the only problem is the directory itself,
+    which belongs to ``service_user`` or to this process's user, and has no sticky bit.
+
+    :raises Refused: a user other than root can change the directory or a directory above it in any other case.
     """
     untrusted = None if is_safe(path) else find_untrusted(path)
     if untrusted is None:

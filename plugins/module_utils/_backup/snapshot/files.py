@@ -128,10 +128,12 @@ def snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, ...]:
 def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
     """Delete a cluster's snapshots older than ``keep`` seconds with their descriptions, and return their paths.
 
-    ``newest`` is a snapshot that identifies the cluster. The snapshots of other clusters stay. So do the newest
-    ``least`` snapshots, the newest verified snapshot, and the verified snapshot with the highest revision.
+    ``newest`` is a snapshot that identifies the cluster by its IDs, so snapshots from before a restore or a rename are
+    included. The snapshots of other clusters stay. So do the newest ``least`` snapshots, the newest verified snapshot,
+    and the verified snapshot with the highest revision among those with the current cluster ID.
 
-    If the clock has jumped far ahead, all snapshots look old. In that case only the oldest snapshot is deleted.
+    If the clock has jumped far ahead, all snapshots look old. After an unusual gap between two snapshots (see
+    ``minimum_to_keep``), at most the oldest snapshot is therefore deleted.
     """
     newest_first = _snapshots_under_any_name(directory, newest, now - keep)
     least = minimum_to_keep([snapshot.time for snapshot in newest_first], keep, now, least)
@@ -151,8 +153,8 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
 def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
     """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
 
-    A clock that was set far ahead leaves an unusual gap of more than ``keep`` seconds between two times. Such a gap
-    counts until ``keep`` seconds after its end.
+    A clock jump is assumed if a gap between two consecutive times is longer than both ``keep`` seconds and three times
+    the median gap, and ended at most ``keep`` seconds before ``now``. The result is never less than ``least``.
     """
     gaps = [later - earlier for later, earlier in zip(newest_first, newest_first[1:])]
     usual = sorted(gaps)[(len(gaps) - 1) // 2] if gaps else 0
@@ -164,8 +166,9 @@ def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, le
 def _snapshots_under_any_name(directory: str, newest: Snapshot, since: float) -> list[Snapshot]:
     """List the snapshots of the cluster that took ``newest``, newest first, including snapshots from before a rename.
 
-    Another name that has snapshots from the time ``since`` or later is still in use. It belongs to a cluster that was
-    copied with its IDs, and its snapshots are omitted.
+    The snapshots are matched by cluster ID, including the IDs from before a restore. A cluster name other than that of
+    ``newest`` is still in use if it has snapshots from the time ``since`` or later. It belongs to a cluster that was
+    copied with its IDs, and all its snapshots are omitted.
     """
     taken = list(filter_by_cluster(newest.ids, snapshots(directory)))
     last_by_name = {snapshot.cluster: snapshot.time for snapshot in reversed(taken)}
@@ -188,8 +191,9 @@ def filter_by_cluster(ids: t.Iterable[str], newest_first: t.Iterable[Snapshot]) 
 def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     """Move a snapshot into ``directory`` with mode 0600, write its description, and return it with its new path.
 
-    The description is written first, and the snapshot only counts once both files exist. The cluster ID is appended to
-    the file name if the snapshot comes from a WAL replay, or if another cluster has a snapshot with the same file name.
+    The description is written first, and the snapshot only counts once both files exist. The first of ``snapshot.ids``
+    is appended to the file name if the snapshot has no ``cluster_id``, as after a WAL replay, or if a snapshot without
+    any of these IDs has the same file name. Any other file with that name is replaced.
     """
     target_path = os.path.join(directory, os.path.basename(snapshot.path))
     of_others = {other.path for other in snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
@@ -205,7 +209,8 @@ def keep_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
 def plain_name(name: str) -> str:
     """Convert a cluster or member name to a string that is safe in file names.
 
-    Characters other than ASCII letters, digits, ``.`` and ``_`` become ``_``. If any character but ``-`` is replaced, a
+    Each run of characters other than ASCII letters, digits, ``.`` and ``_`` becomes one ``_``, and dots at both ends
+    are removed. If any character but ``-`` is replaced, or nothing is left, the name is cut to 60 characters and a
     digest is appended, because names in non-Latin scripts would otherwise all look the same.
     """
     plain = re.sub(r"[^A-Za-z0-9._]+", "_", name).strip(".")

@@ -71,13 +71,16 @@ def write_gauges(
 ) -> None:
     """Write ``values`` as the gauges ``etcd_SUBJECT_NAME`` to the instance's metrics file, if its directory exists.
 
-    Several clusters may have the same name. The label ``service`` distinguishes them on one host, and the label
-    ``cluster_id`` across hosts.
-
-    The exporter's user may own the directory. Files that this user puts there must not stop backups, so errors that
-    they cause are only logged, unless the call is ``strict``.
+    The values are rounded to integers, and have the label ``cluster``. Several clusters may have the same name. The
+    label ``service`` distinguishes them on one host, and the label ``cluster_id`` across hosts. Both are omitted if
+    empty.
 
     The file is replaced atomically, and files of earlier releases for the same subject are removed.
+
+    The exporter's user may own the directory. Files that this user puts there must not stop backups, so an unsafe path
+    and the errors in ``_INTERFERENCE`` are only logged, unless the call is ``strict``.
+
+    :raises OSError: the file cannot be written for another reason, or for any reason with ``strict``.
     """
     directory = config["metrics"]
     if not os.path.isdir(directory):
@@ -107,8 +110,9 @@ def write_gauges(
 def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_file: str = "") -> None:
     """Remove an instance's metrics files for these subjects.
 
-    Files of earlier releases are removed too. Those releases wrote a file for each cluster name and member name, with
-    ``cluster`` as the only label.
+    Files of earlier releases are removed too. Those releases wrote a file for each cluster name and member name, which
+    is recognized by having this cluster's name as its only label. A missing or unsafe directory and unreadable files
+    are ignored.
 
     :param except_of: keep the files with this cluster ID.
     :param except_file: keep the file with this name.

@@ -63,8 +63,11 @@ def is_in_future(timestamp: float, now: float) -> bool:
 def sort_newest_first(backups: t.Iterable[T], age_of: t.Callable[[T], Age]) -> list[T]:
     """Sort backups so that the backup with the newest state comes first.
 
-    Backups with the same cluster ID are sorted by raft state. A cluster ID comes before the IDs that the cluster had
-    before a restore. Unrelated cluster IDs are sorted by time.
+    The backups are grouped by their current cluster ID, and each group is sorted by raft state. The groups are sorted
+    by the time of their first backup, newest first, except that a cluster ID always comes before the IDs that the
+    cluster had before a restore.
+
+    :param age_of: a function that returns a backup's cluster IDs, raft state and time.
     """
     by_cluster_id: dict[str, list[tuple[Age, T]]] = {}
     for backup in backups:

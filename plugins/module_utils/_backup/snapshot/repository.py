@@ -72,9 +72,13 @@ def check_new_variables(
 ) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
-    If a repository is configured and restic is installed, check that the repository is the cluster's own. Outside check
-    mode, also check that it is writable. The result then replaces the problem and the repository metrics that the host
-    recorded with the previous variables, as if a backup had been attempted.
+    If a repository is configured and restic is installed, check that the repository is the cluster's own, without
+    creating it. Outside check mode, also check that an existing repository is writable. The error that occurs while
+    several hosts create the repository at once is ignored.
+
+    Outside check mode, the host's repository metrics are then removed, even if nothing was tested. If there is or was a
+    problem and the backup directory is safe, the result replaces the recorded problem, and a new problem is also
+    written as metrics.
     """
     note = note_path(config["directory"], config["cluster"], config["config_dir"])
     former, problem = read_store_outcome(note), ""
@@ -119,13 +123,21 @@ def verify(
 ) -> str:
     """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
 
-    The cluster's very first backup creates the repository. The ID is written to the cluster if it is new.
+    The cluster remembers a repository ID for each location in an etcd key.
+
+    * A missing repository is created with ``new``, or for the cluster's very first backup: ``begun`` is false, and the
+      member answers that the cluster remembers no repository at any location. Otherwise it is an error.
+    * An ID that differs from the remembered ID is an error without ``new``, unless it is ``used``. In that case it is
+      returned without being written to the cluster.
+    * Any other ID that the cluster does not remember is written to the cluster if the member answers. A failure to
+      write is ignored.
 
     :param begun: whether this host has stored backups before, even at another location.
     :param used: the ID of the repository that this host has last used. That repository is accepted whatever the cluster
         remembers, because clients can write the cluster's keys.
     :param new: accept a different repository than before, or create a missing repository.
-    :param looks: only check, without creating a repository or writing its ID.
+    :param looks: only check, and write no ID. For a missing repository, return ``""`` if it would be created, or if the
+        member does not answer.
     :raises SnapshotError: the repository is missing, or is a different repository.
     """
     location = repository.place
@@ -153,7 +165,15 @@ def verify(
 
 
 def _missing_text(location: str, reason: str, known: t.Mapping[str, str] | None, remembered: str) -> str:
-    """Return the error message for a missing repository, depending on which repositories the cluster remembers."""
+    """Return the error message for a missing repository, with restic's ``reason``.
+
+    If ``known`` is ``None``, the message says that it is unknown whether the cluster has a repository. If the cluster
+    only remembers repositories at other locations, the message lists their IDs. Otherwise, it says that the cluster's
+    repository was not found.
+
+    :param known: the repository IDs that the cluster remembers.
+    :param remembered: the ID that the cluster remembers for ``location``, or an empty string.
+    """
     if known is None:
         return f"There is no restic repository at {location}, and it is not known whether the cluster has one: {reason}"
     if known and not remembered:

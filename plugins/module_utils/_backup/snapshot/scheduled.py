@@ -37,10 +37,12 @@ _WATCHED_FILES = (
 def main(path: str, taken: str = "", mark: str = "") -> str:
     """Take and store the current period's snapshot if it is this member's turn, and return a message for the journal.
 
-    Old snapshots are pruned. The certificate metrics are updated even if it is another member's turn.
+    Old snapshots are pruned. The certificate metrics are updated even if it is another member's turn. Without a restic
+    repository, storing only writes the backup metrics.
 
-    A child process uploads each snapshot to the repository, so that later snapshots do not wait for the upload. The
-    child calls this function with the snapshot's path in ``taken``, and then only stores that snapshot.
+    With a repository, a child process uploads each snapshot, so that later snapshots do not wait for the upload. The
+    child calls this function with the snapshot's path in ``taken``, and then only stores that snapshot. If the snapshot
+    has been removed in the meantime, the child only returns a message.
 
     :param path: the path of ``backup.json``.
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
@@ -69,11 +71,14 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
 def _store_all(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
     """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
-    The timer cannot take those snapshots, because it cannot start a unit that is still running. The newest snapshot is
-    always uploaded next. If the schedule changes, no more snapshots are taken, so that the unit ends and starts again
-    with the new schedule.
+    The timer cannot take those snapshots, because it cannot start a unit that is still running. A child process uploads
+    one snapshot at a time. The newest waiting snapshot is always next, and older snapshots are marked as late. A
+    failure to take a snapshot is only logged.
 
-    :raises SnapshotError: a snapshot could not be stored.
+    Once ``backup.json`` at ``path`` or one of ``_WATCHED_FILES`` is modified, no more snapshots are taken, so that the
+    unit ends and starts again with the new schedule.
+
+    :raises SnapshotError: an upload failed. The waiting snapshots are then not uploaded.
     """
     files = [path, *(os.path.join(os.path.dirname(path), name) for name in _WATCHED_FILES)]
     written = [modification_time(file) for file in files]
@@ -177,8 +182,8 @@ def take_and_prune(
 ) -> tuple[Snapshot, list[str]]:
     """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 
-    If the disk is full, old snapshots are removed and the snapshot is attempted again. Otherwise a shorter ``keep``
-    would never free any space.
+    If the snapshot fails for lack of space and ``keep`` is not 0, the cluster's old snapshots are pruned first. If that
+    removes any, the snapshot is attempted once more. Otherwise a shorter ``keep`` would never free any space.
 
     :param least: how many snapshots are kept whatever their age.
     :param prove: whether to verify the snapshot against the members.

@@ -45,7 +45,8 @@ _ACL_READ = 4
 def find_owner(data_dir: str) -> Ids | None:
     """Return the user ID and group ID with which etcd and etcdutl run, or ``None`` if this process is not root.
 
-    These are the IDs of the data directory's owner, or unassigned IDs if that owner is root or unknown.
+    These are the IDs of the data directory's owner. An ID that no user has replaces both IDs if that owner is root or
+    unknown, and only the group ID if the directory's group is root.
     """
     if os.geteuid() != 0:
         return None
@@ -231,7 +232,10 @@ def _set_acl(descriptor: int, entries: t.Iterable[tuple[int, int, int]]) -> None
 
 
 def _remove_abandoned_scratch() -> None:
-    """Remove the local scratch directories of killed processes. A directory that is in use is locked."""
+    """Remove the scratch directories that killed processes of this user have left in /var/tmp, ignoring errors.
+
+    A directory is kept if it is locked, which means that it is in use, or if it is empty.
+    """
     for name in list_directory(_LOCAL_SCRATCH):
         path = os.path.join(_LOCAL_SCRATCH, name)
         with contextlib.suppress(OSError):

@@ -49,7 +49,13 @@ class Cluster:
     """
 
     def __init__(self, programs: Binaries) -> None:
-        """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note."""
+        """Read the member's status and the member list with etcdctl, and the previous IDs from the restore note.
+
+        This sets the member's ``version``, database ``size`` and name (``member``), the cluster ``ids`` with the
+        current ID first, the peer ``urls`` of the named members, and the number of ``voters``.
+
+        :raises SnapshotError: the member does not answer, or the cluster has no quorum.
+        """
         self._programs = programs
         answers = programs.ask("endpoint", "status")
         if not answers:
@@ -91,7 +97,11 @@ class Cluster:
         return min(others, default=(False, ""))[1]
 
     def _healthy(self) -> dict[int, str]:
-        """Return a client URL for each healthy voter by member ID. This member always counts as healthy."""
+        """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy.
+
+        This member counts as healthy whatever the report says, but is left out like any other member if it is a
+        learner.
+        """
         answers = {entry["endpoint"]: entry for entry in self._programs.ask("endpoint", "health", "--cluster")}
         return {
             int(entry["ID"]): url
@@ -248,14 +258,16 @@ def compare_with(seen: Cluster, hashed: Hash) -> str:
 
 
 def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
-    """Compare a snapshot's hash with the hashes of members by endpoint.
+    """Compare a snapshot's hash with the hashes of members by endpoint. Return the problem, or an empty string.
 
-    Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members
-    differ.
+    Only hashes with the same compacted revision are comparable. The result is:
 
-    Only hashes with the same compacted revision are comparable. If there are none, the result is ``DISCARDED``.
+    * a message that nothing was compared, if ``members`` is empty
+    * ``DISCARDED``, if no hash is comparable
+    * a message that names the members that differ, if they are fewer than half of the comparable members
+    * an empty string, if all comparable hashes match
 
-    :raises SnapshotError: at least half of the compared members have different data.
+    :raises SnapshotError: at least half of the comparable members have different data.
     """
     if not members:
         return "not compared with the members, which did not return their data"

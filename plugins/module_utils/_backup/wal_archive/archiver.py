@@ -99,6 +99,9 @@ class Config(t.NamedTuple):
     def places(self) -> tuple[str, str]:
         """The member's WAL directory and its directory of raft snapshots.
 
+        ``data_dir`` and ``wal_dir`` in the backup configuration take precedence over the ``etcd.env`` next to it. If
+        neither sets a WAL directory, it is ``member/wal`` in the data directory.
+
         :raises SnapshotError: the WAL directory does not exist yet.
         """
         settings = read_variables(os.path.join(os.path.dirname(self.path), "etcd.env"))
@@ -118,6 +121,9 @@ class Archive:
 
     def __init__(self, backups: str, cluster: str, log: str, data: str, clock: t.Callable[[], float]) -> None:
         """Continue the member's current chain if the WAL still matches it, and otherwise begin a new chain.
+
+        The member ID and the cluster ID are read from the WAL. A new chain starts at the member's newest raft snapshot.
+        Nothing is written yet.
 
         :param backups: the backup directory.
         :param log: the WAL directory.
@@ -201,7 +207,9 @@ class Archive:
     def _read(self) -> None:
         """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock.
 
-        At the end of the WAL, ``until`` advances, and timestamps are exact from then on.
+        ``until`` only advances to the current time when the end of the WAL is reached. If this is the first time since
+        a chain was resumed, the entries in the buffer are marked as having no exact times, and timestamps are exact
+        from then on.
 
         :raises Gap: the WAL does not continue, or the member's data was replaced.
         """
@@ -218,7 +226,11 @@ class Archive:
             self._add(growth)
 
     def _add(self, growth: NewRecords) -> None:
-        """Append newly read records to the buffer, advance the position, and record the time of their entries."""
+        """Append newly read records to the buffer, advance the position, and record the time of their entries.
+
+        The entries are dated to ``until``, when the WAL was last read to its end. If they replace entries of a previous
+        leader, the times recorded earlier are limited to the indexes before the new entries.
+        """
         self._records.append(growth.records)
         self.size += len(growth.records)
         self._position = growth.position
@@ -271,8 +283,8 @@ class Archive:
     def _new_raft_snapshot(self) -> tuple[str, int | None, bytes]:
         """Return the file name, index and content of the newest raft snapshot, if the next piece should include it.
 
-        The index is ``None`` if the raft snapshot is already archived, incomplete, or ahead of the records that were
-        read. The index is 0 if a new chain's member has no raft snapshot yet.
+        The result is ``("", None, b"")`` if the raft snapshot is already archived, incomplete, or ahead of the records
+        that were read. It is ``("", 0, b"")`` if a new chain's member has no raft snapshot yet.
         """
         name, index = newest_raft_snapshot(self._data)
         if not self._stored_raft < index <= self._last:
@@ -284,9 +296,10 @@ class Archive:
 
 
 def read_applied(path: str) -> tuple[int, int]:
-    """Read the applied raft index and its revision from the database of a running member, or return ``(0, 0)``.
+    """Read the applied raft index and its revision from the database of a running member.
 
-    etcd may reuse a page while the page is being read, so a result only counts if two successive reads agree.
+    etcd may reuse a page while the page is being read, so a result only counts if two successive readable results
+    agree. Return ``(0, 0)`` if that does not happen within ``_MAX_DATABASE_READS`` attempts.
     """
     former = (0, 0)
     for _attempt in range(_MAX_DATABASE_READS):
@@ -413,8 +426,9 @@ def _remove_partial_files(directory: str, member_id: str) -> None:
 def report(config: Config, current: Archive) -> list[Chain]:
     """Write the metrics of the WAL archive, and return the member's chains with the current chain last.
 
-    The metrics say until when the WAL is archived, since when any point in time can be restored, when the last gap
-    ended, and how long the period is. With a restic repository, they also say when the archive was last stored.
+    The metrics say until when the last chain is archived, since when any point in time up to then can be restored, when
+    that chain began if the member has earlier chains (the end of the last gap), and how long the configured period is.
+    A time that does not apply is 0. With a restic repository, the metrics also say when the archive was last stored.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     own = [chain for chain in chains(backups, cluster) if chain.member_id == current.member_id]
@@ -437,11 +451,13 @@ def report(config: Config, current: Archive) -> list[Chain]:
 def maintain_archive(config: Config, member_id: str) -> str:
     """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
 
-    Remove outdated pieces. If it is this member's turn, also take a base snapshot if the current chain has none, and
-    store the WAL archive in the restic repository if one is configured.
+    Outdated pieces are always removed. The other steps only run if the member has a chain, and if it is this member's
+    turn among the voters in the current period:
 
-    Taking a base snapshot also prunes old snapshots. Storing the archive records its outcome and time, and occasionally
-    forgets replaced and expired entries of the repository.
+    1. If the current chain has no base snapshot, take a snapshot, which also prunes old snapshots. With a restic
+       repository, the snapshot that a restore leaves behind does not count as a base.
+    2. With a restic repository, store the WAL archive there, and record the outcome and the time. Once in
+       ``_FORGET_INTERVAL_PERIODS`` periods, also forget the replaced and expired entries of the repository.
 
     :raises SnapshotError: taking the snapshot or storing the archive failed.
     """
@@ -489,7 +505,8 @@ def _expired_before(config: Config, now: float) -> float:
 def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal.
 
-    This includes the chains from before a rename. A replaced piece stays for ``_KEEP_REPLACED_SECONDS``.
+    Pieces that no snapshot needs are also removed from the chains that the cluster archived under another name, but
+    those chains are not returned. A replaced piece stays until it is ``_KEEP_REPLACED_SECONDS`` old.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     taken = snapshots(backups)  # of all clusters, because different cluster names can map to the same file name

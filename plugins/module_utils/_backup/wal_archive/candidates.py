@@ -45,7 +45,12 @@ def clusters_text(found: t.Iterable[Candidate], now: float) -> str:
 
 
 def candidates(backups: t.Sequence[Candidate]) -> list[Candidate]:
-    """Merge candidates that each describe one backup into one candidate for each cluster, the latest backup first."""
+    """Merge candidates that each describe one backup into one candidate for each cluster, the latest backup first.
+
+    The backups are grouped by identity. A merged candidate has the group's identity and its earliest ``first`` time.
+    Its other fields, including ``last``, are from the backup with the newest state, which is chosen by cluster ID and
+    revision before time.
+    """
     joined = []
     for owner in matching_identities(Identity(), [backup.identity for backup in backups]):
         own = [backup for backup in backups if belongs_to(backup.identity, owner)]

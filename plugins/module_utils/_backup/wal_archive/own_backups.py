@@ -78,12 +78,13 @@ class OwnBackups(Restic):
         return self._own_and_others()[1]
 
     def verified_others(self) -> list[Candidate]:
-        """Return ``others()``, after checking that the user probably means to restore this cluster's own backups.
+        """Return the other clusters with this name in the repository, unless this cluster has probably replaced one.
 
-        The check is skipped if the user has chosen the cluster by its ID, in which case the identity has nothing but
-        IDs.
+        That check (``find_replaced_clusters``) only runs if this cluster has backups of its own, and its identity has
+        both IDs and member names or addresses. An identity with nothing but IDs means that the user has chosen the
+        cluster by its ID.
 
-        :raises SnapshotError: this cluster has probably replaced another cluster, whose backups may be meant.
+        :raises SnapshotError: this cluster has probably replaced another cluster, whose backups the user may mean.
         """
         own, others = self._own_and_others()
         exists = self._identity.ids and self._identity != Identity(self._identity.ids)
@@ -96,7 +97,10 @@ class OwnBackups(Restic):
         return others
 
     def like(self) -> list[Candidate]:
-        """Return the clusters in the repository that have this cluster's name, or another name but matching members.
+        """Return the clusters in the repository that have this cluster's name, or that match it under another name.
+
+        A cluster with another name is only included if an entry under that name is from a member with one of this
+        cluster's member names, and ``Identity.is_same`` matches the two clusters.
 
         The cluster with the latest backup comes first, and clusters with backups dated in the future come last.
         """
@@ -118,7 +122,10 @@ class OwnBackups(Restic):
         return f"Choose a cluster by its ID: {self._option}"
 
     def _own_and_others(self) -> tuple[list[Candidate], list[Candidate]]:
-        """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others."""
+        """Split the clusters with this name into a list with this cluster, if it is found, and a list of the others.
+
+        This cluster is the only cluster that matches its identity or, if none matches, the only cluster with this name.
+        """
         found = self._candidates(self._latest_first())
         owner = owner_among(self._identity, [candidate.identity for candidate in found])
         own = [candidate for candidate in found if owner is not None and belongs_to(candidate.identity, owner)]
@@ -127,9 +134,12 @@ class OwnBackups(Restic):
     def _own_snapshots(self, newest_first: t.Sequence[Entry]) -> t.Iterator[Snapshot]:
         """Yield the snapshots among these entries that belong to the cluster.
 
-        A cluster that has lost its data has no ID, so it is matched by the names and addresses of its members.
+        A cluster with IDs is matched by these IDs alone, including the IDs from before a restore. A cluster that has
+        lost its data has no ID, so it is matched by the names and addresses of its members. If nothing matches in that
+        way but all entries are from one cluster, they count as this cluster's snapshots.
 
-        :raises SnapshotError: the cluster has no ID, and it is not certain which snapshots belong to it.
+        :raises SnapshotError: the cluster has no ID, and there are snapshots of several clusters, of which none or more
+            than one match.
         """
         if self._identity.ids:
             yield from filter_by_cluster(self._identity.ids, map(self._snapshot_with_ids, newest_first))
@@ -146,9 +156,10 @@ class OwnBackups(Restic):
         yield from (snapshot for identity, snapshot in taken if owner is not None and belongs_to(identity, owner))
 
     def _candidates(self, newest_first: t.Sequence[Entry]) -> list[Candidate]:
-        """Return one candidate for each cluster that these entries belong to.
+        """Return one candidate for each cluster that these entries belong to, the cluster with the latest backup first.
 
-        Entries of earlier releases have no ID tags. Only the first and the last such entry of each member are read.
+        All entries with cluster ID tags count. Entries of earlier releases have no such tags, and only the first and
+        the last such entry of each member count, because their descriptions have to be read.
         """
         ends: dict[str, list[Entry]] = {}
         for entry in newest_first:
@@ -166,8 +177,10 @@ class OwnBackups(Restic):
     def _snapshots_with_members(self, newest_first: t.Iterable[Entry]) -> t.Iterator[Snapshot]:
         """Yield a snapshot for each entry, including the members of its cluster.
 
-        Only the description file lists the members, so one description is read for each cluster and reused for its
-        other entries.
+        Only the description file lists the members. An entry's description is read if no description read so far shares
+        a cluster ID with the entry's tags. It is also read if the tags have no revision and all those descriptions are
+        dated in the future. Any other entry is built from its tags, with the cluster name, member name and members of
+        the first matching description.
         """
         read: list[Snapshot] = []
         now = time.time()
@@ -185,9 +198,10 @@ class OwnBackups(Restic):
                 yield dataclasses.replace(tagged, cluster=same.cluster, member=same.member, members=same.members)
 
     def list_snapshots(self, before: float | None = None) -> t.Iterator[Listed]:
-        """List the cluster's snapshots, the newest raft state first.
+        """List the cluster's snapshots that may have the newest state, the newest raft state first.
 
-        If ``before`` is set, list only the snapshots up to that time, the latest timestamp first.
+        Older entries without a raft state in their tags are left out, see ``_comparable``. If ``before`` is set, list
+        all the cluster's snapshots up to that time instead, the latest timestamp first.
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
@@ -198,10 +212,17 @@ class OwnBackups(Restic):
         return iter(sort_newest_first(self._comparable(own, entries), _snapshot_age))
 
     def _comparable(self, own: t.Iterable[Listed], entries: t.Mapping[str, Entry]) -> list[Listed]:
-        """Return the snapshots that may have the newest state.
+        """Return the snapshots that may have the newest state, unsorted and without duplicates.
 
-        Entries of earlier releases only have a revision in their description, and reading a description takes a call
-        of restic. Therefore only the latest of these entries are compared.
+        These are the first ``_MAX_DESCRIPTIONS`` snapshots of ``own``, not counting those dated in the future, and all
+        ``entries`` of the same cluster that have a raft state in their tags.
+
+        Entries of earlier releases only have a revision in their description, and reading a description takes a call of
+        restic. Descriptions are therefore only read for the snapshots taken from ``own``. If a description cannot be
+        read, the snapshot is returned as it was listed.
+
+        :param own: the cluster's snapshots, the latest first.
+        :param entries: the repository's entries by ID.
         """
         found: dict[str, Listed] = {}
         now, compared = time.time(), 0

@@ -215,7 +215,8 @@ def split_at_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
 def index_at(pieces: t.Sequence[Piece], moment: float) -> int | None:
     """Return the last raft index that was archived by the time ``moment``, or ``None`` if the pieces begin later.
 
-    If a clock was set back, the time may have occurred twice. The first occurrence counts, so that no entry is missed.
+    This is the last index of the last piece that ends at or before that time. If a clock was set back, only the pieces
+    up to that jump count, provided that any of them ends by ``moment``, so that no entry is missed.
     """
     ends = [*(piece.until for piece in pieces[1:]), math.inf]
     last_before = (
@@ -233,7 +234,11 @@ def find_raft_snapshot_piece(pieces: t.Iterable[Piece], index: int) -> Piece | N
 def pieces_to_replay(pieces: t.Sequence[Piece], index: int) -> tuple[Piece, ...]:
     """Return the pieces to replay on a database that has applied all entries up to ``index``.
 
-    The replay starts at the newest raft snapshot up to that index. The result is empty if the pieces begin too late.
+    The replay starts at the newest raft snapshot up to that index. The result is all pieces after the last piece that
+    this raft snapshot covers completely, or only the final piece if it covers them all.
+
+    The result is empty if there is no such raft snapshot, or if it covers no piece and the chain's piece 0 is missing,
+    because entries may then be lacking.
     """
     start = find_raft_snapshot_piece(pieces, index)
     if start is None:
@@ -279,14 +284,22 @@ def raft_index(path: str) -> int:
 
 
 def first_base(chain: Chain, snapshots: t.Iterable[Snapshot]) -> Snapshot | None:
-    """Return the oldest snapshot on which the chain can be replayed, or ``None`` if there is none."""
+    """Return the oldest snapshot on which the chain can be replayed, or ``None`` if there is none.
+
+    Snapshots that were taken after the end of the chain do not count.
+    """
     until = chain.pieces[-1].until
     oldest_first = sorted((taken for taken in snapshots if taken.time <= until), key=lambda taken: taken.time)
     return next((snapshot for snapshot in oldest_first if is_base(snapshot, chain)), None)
 
 
 def restorable(all_chains: t.Iterable[Chain], snapshots: t.Sequence[Snapshot]) -> tuple[tuple[float, float], ...]:
-    """Return the time spans ``(since, until)`` in which any point in time can be restored, oldest first."""
+    """Return the time spans ``(since, until)`` in which any point in time can be restored, merged and oldest first.
+
+    A chain's span ends with its last piece. It begins at the end of its first piece if the chain starts at the
+    bootstrap. Otherwise, it begins at that time or at its oldest base snapshot, whichever is later. Such a chain has no
+    span without a base snapshot.
+    """
     spans = []
     for chain in all_chains:
         base = first_base(chain, snapshots)
@@ -316,8 +329,13 @@ def merge_spans(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, fl
 def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
     """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
 
-    A chain without a base snapshot is kept until it has not grown for a day, because it may be waiting for its first
-    snapshot. A chain that starts at the bootstrap is kept completely for its first day.
+    The first of these rules applies:
+
+    1. A chain that starts at the bootstrap is kept completely for its first day.
+    2. A chain without a base snapshot may be waiting for its first snapshot. It is kept completely until it has not
+       grown for a day, and then all its pieces are outdated.
+    3. The outdated pieces are those before the first piece that the oldest base snapshot needs, or that the base
+       snapshot with the lowest revision needs, whichever piece is earlier.
     """
     if chain.is_whole and now - chain.pieces[0].until < _CHAIN_IDLE_SECONDS:
         return ()
@@ -360,7 +378,7 @@ def _needed_for(chain: Chain, taken: t.Iterable[Snapshot], moment: float) -> tup
     """Return the pieces to replay for the time ``moment``, on the newest suitable snapshot before that time.
 
     Without such a snapshot, a chain that starts at the bootstrap is replayed from its first piece, and any other chain
-    gives an empty tuple.
+    gives an empty tuple. The result ends with the first piece that reaches ``moment``.
     """
     before = [snapshot for snapshot in taken if snapshot.time <= moment]
     for base in sorted(before, key=lambda snapshot: snapshot.time, reverse=True):
@@ -467,10 +485,11 @@ def last_index_at(pieces: t.Sequence[Piece], moment: float) -> int:
 
 
 def _verify_times(pieces: t.Sequence[Piece], moment: float) -> None:
-    """Check that the archiver was running at the time ``moment``.
+    """Check that the archiver was running at the time ``moment``. With fewer than two pieces, nothing is checked.
 
     :param pieces: the piece before that time, if there is one, and the piece that covers that time.
-    :raises SnapshotError: the second piece has entries without timestamps, which may be from before or after that time.
+    :raises SnapshotError: ``moment`` is after the end of the first piece and before the second piece's ``timed_from``.
+        The entries of that period have no timestamps, and may be from before or after ``moment``.
     """
     if len(pieces) < 2:
         return

@@ -79,9 +79,12 @@ def replay_archive(
 def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     """Create a data directory with the base snapshot's database and a raft snapshot, but without a WAL.
 
+    The database is copied without the snapshot's trailing checksum, which is not verified here. There is no database if
+    ``base`` is empty, and no raft snapshot if the piece has none.
+
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
-    :raises SnapshotError: a file is damaged, or there is not enough disk space.
+    :raises SnapshotError: the piece is damaged or has an invalid raft snapshot name, or there is not enough disk space.
     """
     database = os.path.join(data_dir, "member", "snap")
     os.makedirs(database, mode=0o700)
@@ -112,6 +115,10 @@ def write_next_portion(
     end: Piece | None = None,
 ) -> int:
     """Replace the WAL in ``data_dir`` with the next portion of the pieces, committed up to ``index`` at most.
+
+    The portion begins with the first piece that the newest raft snapshot in ``data_dir`` does not cover. It ends after
+    ``PORTION_BYTES`` or the piece ``end``, provided that its committed index is then more than two entries past that
+    raft snapshot and still below ``index``. Otherwise it continues, and the last portion has all remaining pieces.
 
     Return the index that etcd's next raft snapshot will reach, which is ``index`` for the last portion. etcd only takes
     a raft snapshot two entries after the previous raft snapshot, so the last portion ends with an additional empty

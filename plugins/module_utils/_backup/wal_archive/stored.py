@@ -34,20 +34,30 @@ class ClusterBackups(t.NamedTuple):
 
     @property
     def ids(self) -> tuple[str, ...]:
-        """All IDs that the cluster has had, the most recent ID first."""
+        """The cluster IDs in these backups, without duplicates.
+
+        The current and previous IDs of each snapshot come first, from the newest snapshot on. The IDs of the chains
+        follow, from the newest chain on.
+        """
         ids = [cluster_id for snapshot in self.snapshots for cluster_id in snapshot.ids]
         return tuple(dict.fromkeys([*ids, *(chain.cluster_id for chain in reversed(self.chains))]))
 
     @property
     def identity(self) -> Identity:
-        """The cluster's identity according to its snapshots. Early releases named only the member that took them."""
+        """The cluster's identity: its known IDs, and the peer addresses and member names in all its snapshots.
+
+        The names include the member that took each snapshot, because early releases recorded no other member.
+        """
         urls = [url for snapshot in self.snapshots for listed in snapshot.members.values() for url in listed]
         names = [name for snapshot in self.snapshots for name in (*snapshot.members, snapshot.member)]
         return Identity(known_ids(self.ids), peer_addresses(urls), tuple(dict.fromkeys(names)))
 
 
 def find_cluster_backups(backups: str, cluster: str, ids: t.Collection[str]) -> ClusterBackups:
-    """Return the backups in a directory of the cluster that had one of ``ids``, or of the only cluster with this name.
+    """Return the merged and sorted backups in a directory of the clusters that have or had the name ``cluster``.
+
+    If ``ids`` is not empty, only the clusters that had one of these IDs count. The result is empty if no cluster
+    matches.
 
     :raises SnapshotError: ``ids`` is empty, and several clusters have this name.
     """
@@ -64,8 +74,12 @@ def find_cluster_backups(backups: str, cluster: str, ids: t.Collection[str]) -> 
 def list_cluster_backups(backups: str, cluster: str) -> tuple[ClusterBackups, ...]:
     """Return the backups in a directory for each cluster that has or had the name ``cluster``.
 
-    Backups from before a rename or a restore are included. Another name that is still in use is not a previous name: it
-    belongs to a cluster that was copied with its IDs.
+    Snapshots belong to one cluster if their cluster IDs overlap, including the IDs from before a restore. Chains are
+    assigned by their cluster ID, and an ID that only chains have is a cluster of its own.
+
+    A cluster's backups under another name are included if they end at most ``_RENAME_WINDOW_SECONDS`` after the first
+    backup under ``cluster``, as after a rename. A name with later backups belongs to a cluster that was copied with its
+    IDs, and is left out.
     """
     rest, chains = list(snapshots(backups)), chains_by_name(backups)
     clusters = []
@@ -83,9 +97,15 @@ def list_cluster_backups(backups: str, cluster: str) -> tuple[ClusterBackups, ..
 def _under_any_name(
     name: str, ids: t.Container[str], taken: t.Sequence[Snapshot], chains: t.Mapping[str, t.Sequence[Chain]]
 ) -> ClusterBackups:
-    """Select the backups that the cluster with ``ids`` has under ``name`` and under its previous names.
+    """Return the sorted backups of one cluster under ``name`` and under the names that it had before a rename.
 
-    The result is empty if the cluster never had this name.
+    The backups are chosen from the ``chains`` whose cluster ID is in ``ids``, and from all of ``taken``. Another name
+    counts as still in use, and all its backups are left out, if any of them ends more than ``_RENAME_WINDOW_SECONDS``
+    after the first backup under ``name``. A snapshot from a WAL replay does not count as that first backup. The result
+    is empty if no backup has ``name``.
+
+    :param taken: the cluster's snapshots. They are not filtered by ``ids``.
+    :param chains: the chains of all clusters, by cluster name in the form that file names use.
     """
     own = [(other, chain) for other, of_name in chains.items() for chain in of_name if chain.cluster_id in ids]
     spans = [(other, chain.pieces[0].until, chain.pieces[-1].until) for other, chain in own]
@@ -100,7 +120,7 @@ def _under_any_name(
 
 
 def _sort_backups(chains: t.Sequence[Chain], taken: t.Iterable[Snapshot]) -> ClusterBackups:
-    """Order chains and snapshots by raft state, as ``ClusterBackups`` requires."""
+    """Return the backups sorted by cluster ID and raft state: the newest snapshot first, and the newest chain last."""
     newest_first = sort_newest_first(taken, lambda snapshot: Age(snapshot.ids, read_state(snapshot), snapshot.time))
     if len(chains) > 1:
         ids = {snapshot.cluster_id: snapshot.ids for snapshot in newest_first}
@@ -130,9 +150,14 @@ class State:
 
 
 def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
-    """Return a member's state at the time ``moment`` from its chains, or a state of zeros if that is not known.
+    """Return a member's raft term, raft index and range of possible revisions at the time ``moment``.
 
-    Only the chain that covers this time counts, because raft indexes start again in a restored cluster.
+    Only one chain counts, because raft indexes start again in a restored cluster: the last chain that covers this time,
+    or else the last chain that began before it. If that chain ends before ``moment``, the highest revision is 0
+    (unknown), because later entries may not be archived yet.
+
+    The state is all zeros if no chain had begun by then, a piece is damaged, or no archiver was reading the WAL at that
+    time.
     """
     begun = [chain.pieces for chain in all_chains if chain.pieces[0].until <= moment]
     with contextlib.suppress(SnapshotError):
@@ -147,7 +172,10 @@ def state_at(all_chains: t.Sequence[Chain], moment: float) -> State:
 
 
 def _entry_term(pieces: t.Sequence[Piece], index: int) -> int:
-    """Return the term of the last written entry with this raft index, or 0 if the pieces have no such entry.
+    """Return the term of the last written entry with this raft index, or 0 if there is no such entry.
+
+    Only the last piece whose entries begin at or before ``index`` is searched, because it replaces the entries of
+    earlier pieces.
 
     :raises SnapshotError: a piece is damaged.
     """

@@ -62,7 +62,11 @@ class StoredLog:
 
 
 def parse_log(entry: Entry) -> StoredLog:
-    """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``."""
+    """Convert an entry in the output of ``restic snapshots`` to a ``StoredLog``.
+
+    The tags give the member (the tags without ``=``), the timeline, the cluster IDs and the archive's ``end``. ``end``
+    is ``None`` if the tags do not have all its numbers, as in entries of earlier releases.
+    """
     tags, numbers = entry["tags"], stored_numbers(entry)
     size = len(LogEnd._fields)
     return StoredLog(
@@ -76,7 +80,11 @@ def parse_log(entry: Entry) -> StoredLog:
 
 
 def last_entries(logs: t.Iterable[StoredLog], now: float) -> list[StoredLog]:
-    """Return the last entry of each timeline of each member."""
+    """Return the last entry of each timeline of each member.
+
+    The highest serial number wins, and an entry without ``end`` has the serial number 0. Among equal serial numbers,
+    the entry that was stored last wins, but entries dated after ``now`` lose against the others.
+    """
 
     def order(log: StoredLog) -> tuple[int, bool, float]:
         """Return a sort key that puts the last entry of a timeline last: by serial, then by a plausible time."""
@@ -89,8 +97,8 @@ def logs_to_read(logs: t.Sequence[StoredLog], moment: float | None, now: float) 
     """Return the entries that may cover the time ``moment``, by default the latest state, the best entry first.
 
     These are the last entries of the timelines, the newest raft state first. With ``moment``, timelines that begin
-    later are omitted, and archives that end earlier move back. Up to two entries of earlier releases that were stored
-    after that time follow as fallbacks.
+    later are omitted, and archives that end at least a second earlier come after the others. The first two other
+    entries without ``end`` (from earlier releases) that were stored at or after that time follow as fallbacks.
     """
 
     def age_of(log: StoredLog) -> Age:
@@ -121,17 +129,17 @@ def store_archive(
     *,
     expired_before: float | None = None,
 ) -> str:
-    """Store the WAL archive in ``directory`` in the repository.
+    """Store the WAL archive in ``directory`` in the repository, and return a message if its timeline is a new branch.
 
-    Return a message if a new timeline begins, else ``""``.
-
-    The new entry continues the timeline whose last piece this host still has. If the repository has only other
-    timelines of this member, a new timeline begins.
+    The new entry continues the timeline whose last piece this host still has or, failing that, a timeline whose last
+    entry is from an earlier release. If the repository has only other timelines of this member, a new timeline with a
+    random name begins, and the message says so. In all other cases, including the member's first entry, the result is
+    ``""``.
 
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
-    :param expired_before: if set, forget the entries that the new entry replaces, and the timelines that ended before
-        this time.
+    :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` of the member's earlier entries. Only the last entry
+        of each other timeline is kept, and only if it ends at this time or later.
     :raises SnapshotError: restic failed, or the last piece is damaged.
     """
     present = own[-1]
@@ -162,7 +170,8 @@ def store_archive(
 def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
     """Return whether the chains on the host include the last piece of a stored archive.
 
-    An entry from before timelines were tracked always counts as included.
+    A piece matches if it is readable and has the same number, last raft index and WAL checksum. An entry without
+    ``end``, from before timelines were tracked, always counts as included.
     """
     if log.end is None:
         return True
@@ -177,7 +186,8 @@ def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:
 def _first_time_after(chain: Chain, previous: t.Sequence[StoredLog]) -> int:
     """Return the time of the chain's first piece after the ``previous`` timelines ended, or 0 if there are none.
 
-    If no piece is that late, return the time of the last piece.
+    Timelines that end after the chain's last piece are ignored. If no piece is late enough, return the time of the last
+    piece.
     """
     if not previous:
         return 0

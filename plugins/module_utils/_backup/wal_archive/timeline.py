@@ -21,7 +21,11 @@ from .pieces import Chain, read_content, revisions_at
 
 
 def read_end(chain: Chain) -> RaftState:
-    """Return the revision, term and raft index at the end of a chain. Damaged pieces are skipped."""
+    """Return the revision, term and raft index at the end of a chain.
+
+    The index is that of the last piece. The revision and the term are the highest values in the pieces from the end
+    back to the last piece with entries, or 0 if unknown. Damaged pieces are skipped.
+    """
     revision = term = 0
     for piece in reversed(chain.pieces):
         with contextlib.suppress(SnapshotError):
@@ -33,7 +37,11 @@ def read_end(chain: Chain) -> RaftState:
 
 
 def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
-    """Return the chain that the member's WAL continues, or ``None`` if the WAL continues no chain."""
+    """Return the chain whose last archived position is still valid in the member's WAL, or ``None`` if there is none.
+
+    Among several such chains, the chain with the highest raft index wins. A chain whose last piece is damaged is
+    skipped.
+    """
     for chain in sorted(own, key=lambda chain: chain.pieces[-1].last, reverse=True):
         with contextlib.suppress(SnapshotError):
             if is_valid(wal_dir, Position(*read_content(chain.pieces[-1].path).position)):
@@ -44,8 +52,15 @@ def find_present_chain(own: t.Sequence[Chain], wal_dir: str) -> Chain | None:
 def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> bool:
     """Return whether a chain contradicts a snapshot, so that its entries must not be replayed on that snapshot.
 
-    There are three signs: the cluster had another revision at the snapshot's index; the member wrote the entry with
-    that index well after the snapshot was taken; or the chain ended before the snapshot, but with a higher revision.
+    The result is always false if the snapshot's raft index is unknown or beyond the end of the chain. Otherwise, each
+    of these signs is a contradiction, and a damaged piece ends the checks with false:
+
+    1. The snapshot's revision is outside the range that the chain allows at the snapshot's index.
+    2. The chain ended before the snapshot was taken, but with a higher revision. This sign is ignored if ``taken_at``
+       is in the future.
+    3. The member wrote the entry with the snapshot's index more than ``CLOCK_SKEW_SECONDS`` after ``taken_at``, and not
+       after the end of the chain.
+
     A member that was down, or a wrong clock, can cause the last two signs. An older snapshot is the base in that case.
     """
     if not 0 < snapshot.last <= chain.pieces[-1].last:
@@ -63,7 +78,12 @@ def contradicts_snapshot(chain: Chain, snapshot: RaftState, taken_at: float) -> 
 
 
 def _written_at(chain: Chain, index: int) -> float:
-    """Return when the member first wrote an entry with this index, or 0 if the archiver did not see that happen."""
+    """Return when the member first wrote an entry with this index, or 0 if the archiver did not see that happen.
+
+    The result is 0 if the entry's time is before its piece's ``timed_from``. It is also 0 for an entry in the chain's
+    first piece if the entry is from that piece's first read, or if earlier pieces have been removed. The chain must
+    reach ``index``.
+    """
     piece = next(piece for piece in chain.pieces if piece.last >= index)
     content = read_content(piece.path)
     seen = next((moment for moment, last in content.moments if last >= index), 0.0)

@@ -243,7 +243,7 @@ class Restored:
     oversized: Keys = dataclasses.field(default_factory=Keys)
 
     def add(self, write: Write) -> None:
-        """Count the key of a write as deleted, updated or created."""
+        """Count a write's key as deleted if the write has no value, as updated if the key existed, or as created."""
         if write.value is None:
             self.deleted.add(write.key)
         elif write.mod_revision:
@@ -317,9 +317,11 @@ class Restorer:
         return self._database.read(revision.position, revision.size)
 
     def _writes(self, prefixes: t.Sequence[bytes]) -> t.Iterator[Write]:
-        """Compare the snapshot with the cluster, and yield a write for each key to restore or delete.
+        """Compare the snapshot with the cluster, and yield a write for each key under ``prefixes`` that differs.
 
-        Keys that are kept, or that will lose their lease, are counted in ``restored``.
+        The write restores the key, or deletes it if only the cluster has it. Without ``delete``, keys that only the
+        cluster has are skipped. Without ``overwrite``, keys that exist with another value are skipped. Skipped keys,
+        and keys that will lose their lease, are counted in ``restored``.
         """
         stored = latest_revisions(sort_by_key(revisions(self._database, tuple(prefixes))))
         read = reader_at_one_revision(self._clients)
@@ -329,9 +331,13 @@ class Restorer:
                 yield restoring_write(difference, self._value)
 
     def _should_skip(self, difference: Difference) -> bool:
-        """Return whether a differing key must be skipped, because ``delete`` or ``overwrite`` is off.
+        """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case.
 
-        Also count the key as ``surplus`` or ``newer`` if it is skipped, or as ``unleased`` if it will lose its lease.
+        * A key that only the cluster has is skipped unless ``delete`` is set, and then counts as ``surplus``.
+        * A key that both have is skipped unless ``overwrite`` is set, and then counts as ``newer``.
+        * A key that only the snapshot has is never skipped.
+
+        A key that is restored counts as ``unleased`` if it has a lease in the snapshot, but none in the cluster.
         """
         key, stored, present = difference
         if stored is None:
@@ -349,8 +355,10 @@ class Restorer:
         """Apply the writes in one transaction, and count them in ``restored``.
 
         If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
-        again. A single write that still fails is counted as oversized or as a conflict, unless the key already has the
-        desired value.
+        each half. A single write that is too large is counted as oversized. A single write whose key has changed is
+        counted as a conflict, or as written if the key already has the desired value.
+
+        :raises ClientError: the transaction failed for another reason.
         """
         kind = self.restored.conflicts
         try:

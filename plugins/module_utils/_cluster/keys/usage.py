@@ -72,7 +72,11 @@ def usage_from_api(entries: t.Iterable[KeyValue]) -> t.Iterator[KeyUsage]:
 
 
 def usage_from_revisions(sorted_revisions: t.Iterable[KeyRevision]) -> t.Iterator[KeyUsage]:
-    """Yield the usage of each key, including its history, from a database's revisions sorted by key."""
+    """Yield the usage of each key, including its history, from a database's revisions sorted by key.
+
+    The key's last revision gives its size, its version and whether it has a lease. All other revisions count as
+    history. A deleted key has the size 0 and only history. Each revision's size includes ``_ENTRY_OVERHEAD_BYTES``.
+    """
     for key, revisions in itertools.groupby(sorted_revisions, key=operator.attrgetter("key")):
         number = stored = 0
         for last in revisions:
@@ -135,7 +139,12 @@ class Summary:
         )
 
     def _add(self, key: bytes, usage: Usage) -> None:
-        """Add a key's usage to the total and to its longest prefix that ends with a slash, opening new prefixes."""
+        """Add a key's usage to the total and to its longest prefix that ends with a slash. Keys must come in order.
+
+        Open prefixes that the key does not start with are finished first, and the key's other prefixes are opened, up
+        to a depth of ``_MAX_PREFIX_DEPTH``. A leading slash alone is not a prefix. A key without a prefix only counts
+        in the total.
+        """
         if self._open and not key.startswith(self._open[-1][0]):
             self._close(key)
         end = len(self._open[-1][0]) if self._open else 1  # most keys begin with a slash
@@ -151,7 +160,8 @@ class Summary:
     def _close(self, key: bytes) -> None:
         """Finish the open prefixes that ``key`` does not start with, and add the usage of each to its parent.
 
-        An empty key finishes all prefixes.
+        An empty key finishes all prefixes. Above ``_MAX_FINISHED_PREFIXES`` finished prefixes, the small prefixes are
+        dropped to limit memory.
         """
         while self._open and not (key and key.startswith(self._open[-1][0])):
             prefix, usage = self._open.pop()
@@ -174,7 +184,12 @@ _NAME_COLUMNS = 60  # terminal columns for a key or prefix
 
 
 def format_usage(result: t.Mapping[str, t.Any]) -> str:
-    """Format the result of the ``usage_info`` module as totals and tables for a terminal."""
+    """Format the result of the ``usage_info`` module as totals and tables for a terminal.
+
+    The tables list the prefixes, the largest keys, and the most often written keys that were written more than once.
+    The last lines give the leases, the file size, and what a defragmentation would free with and without a compaction.
+    If the result has no history, the figure with a compaction is an upper limit, and a note says why.
+    """
     total, file = result["total"], result["database"]
     history = total.get("history")
     often = [(entry["key"], f"{entry['writes']:,}") for entry in result["most_written"] if entry["writes"] > 1]
@@ -196,7 +211,11 @@ def format_usage(result: t.Mapping[str, t.Any]) -> str:
 
 
 def _prefix_table(prefixes: t.Sequence[t.Mapping[str, t.Any]], total: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the lines of the table of prefixes, or no lines if there are no prefixes."""
+    """Return the lines of the table of prefixes, or no lines if there are no prefixes.
+
+    The columns are the prefix, its number of keys, its size, its history if the entries have one, and its share of the
+    total size and history.
+    """
     if not prefixes:
         return []
     heads = {"PREFIX": "prefix", "KEYS": "count", "SIZE": "size", "HISTORY": "history"}
@@ -215,7 +234,7 @@ def _space(entry: t.Mapping[str, t.Any]) -> int:
 
 
 def _cell(name: str, value: t.Any) -> str:
-    """Format the value of the column ``name`` in the table of prefixes."""
+    """Format a cell in the table of prefixes: a shortened ``prefix``, a ``count`` with commas, or else a size."""
     if name == "prefix":
         return shortened(value, _NAME_COLUMNS)
     return f"{value:,}" if name == "count" else size_text(value)

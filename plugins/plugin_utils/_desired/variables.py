@@ -194,7 +194,11 @@ class MemberSpec:
 
     @property
     def missing_package(self) -> str:
-        """The required package that the distribution lacks (``etcd`` or a container engine), or an empty string."""
+        """The required package that the distribution lacks, or an empty string.
+
+        A container deployment requires its engine if ``engine_install`` is set. Other deployments require ``etcd`` if
+        the installation method is ``package``.
+        """
         if self.contained:
             needed_package = self.deployment if self.engine_install else ""
         else:
@@ -216,7 +220,7 @@ class MemberSpec:
 
     @property
     def protocol(self) -> str:
-        """The configured discovery protocol, or else ``v3`` from etcd 3.6 on and ``v2`` before."""
+        """The configured discovery protocol, or else ``v2`` for a known version before 3.6, or else ``v3``."""
         version = Version.parse_or_none(self.version)
         return self.discovery_protocol or ("v3" if version is None or version >= (3, 6, 0) else "v2")
 
@@ -229,7 +233,8 @@ def connect_options(fields: t.Mapping[str, t.Any]) -> dict[str, str]:
 def listen_address(spec: MemberSpec) -> str:
     """Return the IP address on which the server listens, or on which its container's ports are published.
 
-    That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else the wildcard address.
+    That is ``etcd_listen_address``, or else ``etcd_address`` if it is an IP address, or else a wildcard address. The
+    wildcard is ``::`` if the bootstrap method is ``dns`` and the host has an IPv6 address, and otherwise ``0.0.0.0``.
     """
     named = "::" if spec.bootstrap == "dns" and any(":" in address for address in spec.own_addresses) else "0.0.0.0"
     return spec.listen_address or (spec.address if parse_ip(spec.address) else named)
@@ -238,9 +243,12 @@ def listen_address(spec: MemberSpec) -> str:
 def role_settings(spec: MemberSpec) -> dict[str, object]:
     """Return the etcd settings that the role derives from its variables, before ``etcd_settings`` is applied.
 
-    These are the name, the data directory and the URLs, and if needed the TLS settings, the setting for newer data and
-    the learner limit. Clients can also connect on loopback. In a bridge network, the server listens on all addresses of
-    its container.
+    These are always the name, the data directory, the listen URLs and the advertised client URLs. Clients can also
+    connect on loopback. In a bridge network, the server listens on all addresses of its container.
+
+    The TLS settings are added if the member has certificates from the collection, and the setting for data of a newer
+    version if ``spec.newer_data`` is set. ``max-learners`` is added if the cluster has, or previously had, two data
+    centers.
     """
     listen = listen_address(spec)
     if spec.contained and spec.container_network == "bridge":
@@ -265,8 +273,11 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
 def member_settings(spec: MemberSpec) -> dict[str, object]:
     """Return all settings of a member: the role's settings, overridden by ``etcd_settings``.
 
-    A standby member serves clients on loopback only, because learners reject most requests and remote clients would
-    have to retry them. It also has no space quota, because its NOSPACE alarm would stop all writes in the cluster.
+    For a standby member, two settings override even ``etcd_settings``:
+
+    * It serves clients on loopback only, because learners reject most requests and remote clients would have to retry
+      them. In a bridge network, it listens on all addresses of its container instead.
+    * It has no space quota, because its NOSPACE alarm would stop all writes in the cluster.
     """
     merged = settings.merge(role_settings(spec), spec.settings)
     if not spec.stands_by:
@@ -397,7 +408,9 @@ def _url(address: str, port: int, scheme: str = "http") -> str:
 def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
     """Return the current ID of the hosts' cluster, followed by the previous IDs that its hosts have recorded.
 
-    A host may have leftover data of another cluster, so the current ID is the ID that most hosts have.
+    A host may have leftover data of another cluster, so the current ID is the ID that most hosts have. The other IDs
+    come from the hosts whose data has the current ID among its IDs. The result has no duplicates, and is empty if no
+    host has an ID.
     """
     counted = collections.Counter(filter(None, map(observed_cluster_id, observed)))
     present = counted.most_common(1)[0][0] if counted else ""

@@ -26,7 +26,13 @@ def list_client_notes(
     variables: t.Mapping[str, t.Any],
     client_ca: ClientCaChange = _NO_CHANGE,
 ) -> list[str]:
-    """Return the warnings of clients that the plan affects, and of advertised URLs that no client can use."""
+    """Return the warnings about clients that the plan affects, and about advertised URLs that no client can use.
+
+    The advertised URLs are only checked in a convergence, and not on hosts that run a proxy.
+
+    :param variables: the task's variables, with which client addresses are mapped to inventory hosts.
+    :param client_ca: whether the CA for clients is new, and which CAs the members stop trusting.
+    """
     spec = cluster.specs[0]
     circumstances = Circumstances(
         has_users=bool(spec.auth_user),

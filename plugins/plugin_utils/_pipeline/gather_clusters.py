@@ -83,7 +83,8 @@ def build_specs(
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
     """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
 
-    The last list of specs is the desired state. Without ``in_steps``, it is the only list.
+    The last list of specs is the desired state. Without ``in_steps``, it is the only list. In the lists before it, the
+    settings are translated to the version of the step. Hosts with invalid variables are left out.
 
     A host's variables are evaluated again if its version or its default address differs from the first evaluation. The
     version of a host without ``etcd_version`` depends on its cluster, and so does the address of a new host without
@@ -126,10 +127,13 @@ def build_specs(
 
 
 def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
-    """Return the intermediate versions of an upgrade in several steps, or an empty tuple if one step is enough.
+    """Return the intermediate versions of an upgrade from the lowest current version to the highest desired version.
 
-    Intermediate versions are only possible if the collection installs the releases. If the cluster has no quorum or
-    must be adopted first, its current version is the first step.
+    The result is empty if one step is enough, if no current or no desired version is known, or if any host does not get
+    its release from the collection. The first member's ``upgrade_through`` chooses among the releases.
+
+    If there are intermediate versions, and the cluster has no quorum or has an unmanaged server, the lowest current
+    version is put first. The cluster is then started or adopted before it is upgraded.
     """
     present = list(filter(None, (Version.parse_or_none(host.version) for host, _spec in members)))
     desired = list(filter(None, (Version.parse_or_none(spec.version) for _host, spec in members)))
@@ -144,7 +148,10 @@ def versions_between(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[
 
 
 def version_at_step(step: str, desired: str, present: str) -> str:
-    """Return a host's version at an upgrade step: ``step``, but at most ``desired`` and at least ``present``."""
+    """Return a host's version at an upgrade step: the lower of ``step`` and ``desired``, or ``present`` if higher.
+
+    A version that is empty or invalid is ignored.
+    """
     versions = [Version.parse_or_none(text) for text in (step, desired, present)]
     ahead = min(filter(None, versions[:2]))
     return str(max(ahead, versions[2] or ahead))
@@ -153,7 +160,9 @@ def version_at_step(step: str, desired: str, present: str) -> str:
 def with_shared_directories(specs: t.Sequence[MemberSpec]) -> tuple[MemberSpec, ...]:
     """Return the specs with one common TLS directory and one common backup directory on the controller.
 
-    The default directories differ if the cluster's hosts are in several inventories.
+    The default directories differ if the cluster's hosts are in several inventories. The first directory that exists is
+    then chosen, or else the first directory. A setting is left unchanged unless all hosts have the same path below
+    their inventory's ``.etcd``.
     """
     places = {
         name: common_default_directory([getattr(spec, name) for spec in specs])
@@ -216,7 +225,10 @@ def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> N
 
 
 def is_complete(cluster: Cluster) -> bool:
-    """Return whether no host of the cluster is absent, and every member that etcd lists was observed."""
+    """Return whether no host of the cluster is absent, and every listed member has its data on an observed host.
+
+    Only member lists from servers with a quorum count.
+    """
     observed_members = {observed.data.member_id for observed in cluster.observed.values()}
     listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
     return not cluster.absent and listed <= observed_members

@@ -107,8 +107,12 @@ class ClusterPlan(t.NamedTuple):
 def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     """Gather and validate the named cluster, plan the run's operation, and return the text and each host's part.
 
-    For a restore or a failover, the source is found first. Outside check mode, planning may write the cluster's CAs and
-    other files on the controller.
+    A backup, a defragmentation, a usage report, a destruction and a restore of selected keys use the servers with their
+    current settings. The other operations apply the desired settings and certificates.
+
+    For a restore, the source is found first. A failover is planned as a restore from the surviving data, and prefers a
+    host in the new primary data center if the data is equal. Outside check mode, planning may write the cluster's CAs
+    and other files on the controller.
 
     :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster, except
         after a failover, where they only return a note.
@@ -182,7 +186,10 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     """Plan a convergence, a restore or a switchover, which apply the desired settings and certificates.
 
     Outside check mode, this may write CAs and the operator's client files on the controller. The plan's text has the
-    notes and warnings of all stages. With ``--tags install``, the hosts' parts have no turns.
+    notes and warnings of all stages. The text is empty in a later round that has neither turns nor notes.
+
+    With ``--tags install``, the hosts' parts have no turns. Otherwise, the last round of a convergence adds a final
+    summary of the members, unless the run is in check mode or its only plan has no turns.
 
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
@@ -227,7 +234,12 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
 def _with_kept_names(
     specs: t.Sequence[MemberSpec], desired: t.Sequence[Desired], names: t.Mapping[str, str]
 ) -> tuple[tuple[MemberSpec, ...], tuple[Desired, ...]]:
-    """Return the specs and the desired members with the ``names``, by host, that members keep until the next run."""
+    """Return the specs and the desired members, with the hosts in ``names`` renamed.
+
+    The desired member of a renamed host is built again from its new spec.
+
+    :param names: by host, the name that a member keeps until the next run.
+    """
     renamed = {spec.host: dataclasses.replace(spec, name=names[spec.host]) for spec in specs if spec.host in names}
     return (
         tuple(renamed.get(spec.host, spec) for spec in specs),
@@ -238,10 +250,10 @@ def _with_kept_names(
 def _make_cluster_plan(
     cluster: Cluster, run: Run, text: str, hosts: t.Sequence[HostPlan], done: str = ""
 ) -> ClusterPlan:
-    """Return the ``ClusterPlan`` with the encoded parts of the hosts that have something to do.
+    """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
-    Each part has the nonce of its host's observation. Unless the run's operation is ``converge``, the parts pass
-    through ``without_users_and_schedule``, and ``done`` is dropped.
+    Each part has the nonce of its host's observation. Unless the run's operation is ``converge``, ``done`` is dropped,
+    no part manages users, and no part of the first round changes the backup timer.
 
     :param done: the summary that the first host prints after the last turn. If no host has anything to do, it is
         appended to ``text``.
@@ -274,7 +286,9 @@ def done_text(
 ) -> str:
     """Return the summary to print after the plan is carried out: the members, and the command that shows their status.
 
-    The command names the inventory group if that group is not called ``etcd``.
+    Members that are removed are left out, and proxies are listed separately. The command names the first inventory
+    group that contains all desired hosts, except ``all`` and ``ungrouped``. It names no group if the group ``etcd``
+    contains these hosts.
     """
     hosts, groups = {member.host for member in desired}, variables["groups"]
     own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
@@ -289,7 +303,11 @@ def done_text(
 
 
 def as_observed(desired: Desired, observed: ObservedHost) -> Desired:
-    """Return the desired member with its observed environment, unit and client URLs, if the host has any."""
+    """Return the desired member with its environment, unit and client URLs replaced by the observed values.
+
+    The member is unchanged if no environment was observed. The desired client URLs stay if the observed environment
+    advertises none.
+    """
     environment = observed.environment
     if not environment:
         return desired
@@ -311,7 +329,11 @@ def refuse_unknown_clusters(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> No
 
 
 def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
-    """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters."""
+    """Raise ``InvalidInput`` if a snapshot file or etcd_allow_data_loss would apply to several clusters.
+
+    That is the case if the play's hosts belong to several clusters, and this cluster either sets etcd_allow_data_loss
+    or has a path in etcd_restore.
+    """
     everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
@@ -337,7 +359,11 @@ def refuse_empty_keys(cluster: Cluster) -> None:
 
 
 def refuse_shared_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
-    """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters."""
+    """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters.
+
+    That is the case if this cluster and another cluster each have a host with that member name, and both list the name
+    in the same variable: etcd_remove_members or etcd_replace_members.
+    """
     spec = cluster.specs[0]
     named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}
     for host in hosts if named else ():
@@ -370,9 +396,9 @@ def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Itera
 
 
 def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:
-    """Return the names of other clusters' members.
+    """Return the member names of the play's hosts that belong to other clusters.
 
-    Hosts outside this play are only included if members are replaced.
+    If etcd_replace_members is set, the member names of the inventory's hosts outside this play are appended.
     """
     candidates = run.other_hosts if cluster.specs[0].replace else ()
     return (*cluster.others, *(member_name(host, run.variables["hostvars"][host]) for host in candidates))

@@ -64,10 +64,13 @@ def prepare_tls(
     1. ``next_change`` chooses the next step towards the desired TLS mode.
     2. ``with_connections`` gives the members the URLs of that step. Their CAs are still missing, but ``check_steps``
        compares settings with these URLs.
-    3. The variables and the user's own certificates are checked. The plan is refused if clients would be cut off.
+    3. The variables and the user's own certificates are checked, and so are the backup timers in the first round of a
+       convergence. The plan is refused if clients would be cut off, unless downtime is allowed.
     4. ``secure`` finds the CAs and certificates that are needed, and ``make_plan`` plans with them. Nothing is written
-       yet: the directory is only treated as if it had the new CAs.
-    5. New CAs are only written if the plan is going to be carried out. Step 4 is then repeated with them.
+       yet: the directory is only treated as if it had the new CAs. ``tls_new_authority`` only counts in the first
+       round.
+    5. If the CAs must change, the plan has turns, and the run is not in check mode, the cluster is recorded as the
+       directory's owner and the CAs are written. Step 4 is then repeated with them.
 
     :param others: the names of other clusters' members.
     :raises InvalidInput: the variables or the user's certificates are invalid.
@@ -182,7 +185,9 @@ def refuse_cut_off(cluster: Cluster, change: TlsChange) -> None:
 def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
-    The directory is only determined for a backup or a restore.
+    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs. If the
+    hosts report no cluster ID, ``owner`` then gets the IDs that are recorded in the CA directory, or else in that
+    directory.
 
     :param inventories: the names of the inventory files that contain the cluster's hosts.
     """
@@ -208,9 +213,9 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
 def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, check_mode: bool) -> tuple[Cluster, str]:
     """Return the cluster with ``tls_dir`` set to its own CA directory, and a note for the user or an empty string.
 
-    Outside check mode, this may record the directory's owner, or copy a directory that another cluster shares.
-    ``tls_new_authority`` is set if the CAs in the directory must be replaced. The cluster is unchanged if it needs no
-    managed certificates, or if a restore has no source.
+    The cluster is unchanged if it needs no managed certificates, or if a restore has no source. Otherwise, outside
+    check mode, this may record the directory's owner, or copy a directory that another cluster shares.
+    ``tls_new_authority`` is set if the CAs in the directory must be replaced. Only the first round has a note.
 
     :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
     """
@@ -240,8 +245,11 @@ def update_operator_files(
 ) -> t.Iterator[str]:
     """Update the operator's client files in the CA directory, and encrypt its keys if there is a vault password.
 
-    Also records the cluster as the directory's owner. Yields notes on how to use new files and how to protect the keys.
-    Does nothing unless ``directory.is_kept``.
+    Does nothing if the directory does not outlast the run (``is_kept``). Otherwise, the cluster is first recorded as
+    the directory's owner.
+
+    Yields a note if keys in clear text were encrypted. If new client files were written, yields a note on how to use
+    them and, without a vault password, a note that the keys are not encrypted.
     """
     if not directory.is_kept:
         return

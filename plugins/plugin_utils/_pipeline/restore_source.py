@@ -92,15 +92,22 @@ def find_source(
 ) -> Source:
     """Return the source that a value of ``etcd_restore`` selects. Its ``kind`` is empty if no source is found.
 
-    The value is ``latest``, a point in time, ``survivors``, ``restic``, ``restic@TIME``, or the path of a snapshot on
-    the controller. Except after a path, ``@ID`` chooses a cluster. If it is not certain which backups belong to the
-    cluster, the source has no ``kind``, and its text lists the clusters that have backups.
+    The value is one of the following. Except after a path, the suffix ``@ID`` chooses a cluster.
+
+    * ``survivors``: the most advanced data on the hosts.
+    * ``restic`` or ``restic@TIME``: the restic repository, which is not read yet.
+    * ``latest`` or a point in time: the cluster's backups on the hosts and in ``directory``.
+    * The path of a snapshot on the controller.
+
+    For ``latest`` or a point in time, the source has no ``kind``, and its text lists the clusters that have backups, in
+    two cases. Either backups exist, but none certainly belongs to the cluster. Or no ID was chosen, and the cluster on
+    the hosts seems to have replaced another cluster with backups recently.
 
     :param directory: the directory with copies of snapshots on the controller.
     :param identity: the cluster's identity, by which its backups are recognized.
     :param log_every: how often hosts write to their WAL archives.
-    :raises InvalidInput: the value is empty or invalid, its file or ``directory`` cannot be read, no WAL archive covers
-        its point in time, or the survivors have data of several clusters.
+    :raises InvalidInput: the value is empty or invalid, its file cannot be read, ``directory`` cannot be read for
+        ``latest``, no WAL archive covers the point in time, or the survivors have data of several clusters.
     """
     now = max(candidate.clock for candidate in observed.values())
     # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
@@ -168,7 +175,10 @@ def _verify_readable(directory: str) -> None:
 
 
 def list_host_backups(observed: ObservedHosts) -> t.Iterator[HostBackup]:
-    """Yield a (host, backup) pair for the backups on each host, including backups of other clusters with this name."""
+    """Yield a (host, backup) pair for the backups on each host, including backups of other clusters with this name.
+
+    A backup is skipped if it has no snapshot, no time range in a WAL archive, and no reported damage.
+    """
     for host, candidate in observed.items():
         for backup in (*([candidate.backup] if candidate.backup is not None else []), *candidate.other_backups):
             if backup.time or backup.moments or backup.damaged:
@@ -221,13 +231,18 @@ def _others_text(others: t.Iterable[Candidate], now: float, setting: str) -> str
 def _with_owner(
     source: Source, name: str, cluster: Identity, owner: Identity, others: t.Sequence[Candidate] = (), now: float = 0.0
 ) -> Source:
-    """Return the source with the identity of the cluster that owns the backup, and with the cluster IDs to remember.
+    """Return the source with ``owner`` as its identity, and with the cluster IDs that the restored cluster remembers.
 
     The source's text names the owner, unless the owner is certainly ``cluster``, and lists the ``others`` with backups.
     ``foreign`` is set if the owner is certainly another cluster.
 
-    The restored cluster remembers the IDs of its backup even if the cluster was recreated on its hosts in the meantime.
-    It does not remember the IDs of another cluster.
+    ``former_ids`` has the IDs of ``cluster``. The owner's IDs are added if both identities share an ID or a peer
+    address. A cluster therefore remembers the IDs of its backup even if it was recreated on its hosts in the meantime,
+    but not the IDs of another cluster.
+
+    :param name: the owner's cluster name.
+    :param cluster: the identity of the cluster that is restored.
+    :param owner: the identity of the cluster that made the backup.
     """
     same, described = cluster.is_same(owner), f"{name} ({owner.label})"
     is_own = same or dataclasses.replace(cluster, ids=()).is_same(owner)
@@ -261,11 +276,14 @@ def _find_latest_source(
 ) -> Source:
     """Return the source with the newest state: a snapshot on a host or the controller, or a WAL archive that is newer.
 
-    The archives of hosts that missed the last restore are ignored. The source has no ``kind`` if the cluster has no
-    backup.
+    The newest snapshot is compared with the archive that has the highest term and index. The archives of hosts that
+    missed the last restore are ignored. An archive is replayed to its end. The source has no ``kind`` if there is
+    neither a snapshot nor an archive.
 
+    :param own: the cluster's backups as (host, backup) pairs. The host is empty for a copy on the controller.
     :param passing: the temporary file on the controller through which a host's snapshot is copied.
-    :param log_every: how often hosts write to their archives. An archive that was written this recently counts as live.
+    :param log_every: how often hosts write to their archives. An archive is live if its host still has data and wrote
+        to the archive within this interval plus a minute. A live archive wins over a snapshot with the same cluster ID.
     """
     newest = newest_snapshot(own, now)
     former = _find_hosts_that_missed_restore(observed, _FAR_FUTURE_SECONDS)
@@ -299,7 +317,8 @@ def _find_latest_source(
 def newest_snapshot(own: t.Iterable[HostBackup], now: float) -> HostBackup | None:
     """Return the (host, backup) pair of the snapshot with the newest state, or ``None`` if there is no snapshot.
 
-    Among snapshots with the same revision, a snapshot with a timestamp in the future counts as the oldest.
+    Snapshots from after a restore win over snapshots from before it. With the same cluster ID, the revision decides,
+    and then the time. Between unrelated cluster IDs, the time decides. A time in the future counts as the oldest time.
     """
 
     def age_of(pair: HostBackup) -> Age:
@@ -341,12 +360,15 @@ def _find_point_in_time_source(
     passing: str,
     now: float,
 ) -> Source:
-    """Return the source for a point-in-time recovery: the WAL archive of the most suitable host.
+    """Return the source for a point-in-time recovery from the WAL archive of a host that covers the time ``moment``.
 
-    That is the host whose WAL was most advanced at that time, or else the host with the least WAL to replay after a
-    snapshot. Hosts that missed a restore before that time are ignored.
+    Hosts that missed a restore before that time are ignored. An archive that was written recently counts as reaching
+    ``now``. The archive with the highest term and index wins. Among equal archives, the host whose newest snapshot is
+    closest before ``moment`` wins, because it has the least WAL to replay.
 
     :param others: the backups of other clusters, which the error message offers.
+    :param own: the cluster's backups as (host, backup) pairs.
+    :param passing: the temporary file on the controller through which the snapshot is copied.
     :raises InvalidInput: no host's WAL archive covers the point in time.
     """
     former = _find_hosts_that_missed_restore(observed, moment)
@@ -366,9 +388,11 @@ def _find_point_in_time_source(
 
 
 def _find_hosts_that_missed_restore(observed: ObservedHosts, moment: float) -> set[str]:
-    """Return the hosts that missed the cluster's last restore, and therefore archive the WAL of the previous cluster.
+    """Return the hosts whose data has another cluster ID than the data of the last restore.
 
-    The result is empty if that restore happened after ``moment``.
+    Such a host missed the restore, and still archives the WAL of the previous cluster. The result is empty if there was
+    no restore, or if the last restore happened after ``moment``. The staged data of an interrupted restore is ignored,
+    unless there is no other data.
     """
     data_by_host = _without_staged_data(
         {host: candidate.data for host, candidate in observed.items() if candidate.data.cluster_id}
@@ -384,7 +408,11 @@ def _without_staged_data(data_by_host: dict[str, ObservedData]) -> dict[str, Obs
 
 
 def _without_data_before_restore(data_by_host: t.Mapping[str, ObservedData]) -> t.Mapping[str, ObservedData]:
-    """Return the data by host without data from before the last restore. Without a restore, return all data."""
+    """Return only the data, by host, that has the newest cluster ID if a restore created that ID, or else all data.
+
+    A cluster ID is newer than the IDs that it had before a restore. Between unrelated IDs, the time of the restore
+    decides.
+    """
     ordered = sort_newest_first(data_by_host.values(), lambda data: Age(data.ids, RaftState(), data.restored))
     last = next(iter(ordered), None)
     if last is None or not last.restored:
@@ -418,14 +446,20 @@ def _describe_snapshot(path: str, age: float, revision: int) -> str:
 
 
 def _find_survivor_source(observed: ObservedHosts, passing: str, cluster: Identity, named: str, now: float) -> Source:
-    """Return the source for the data of the host with the most advanced WAL.
+    """Return the source for the surviving data with the highest term and index. Without data, its ``kind`` is empty.
 
-    Its ``kind`` is empty if no host has data.
+    Only initialized data with WAL entries counts, and not the data of an unused server that a package has started. The
+    following data is then dropped, in this order:
 
-    After an interrupted restore, the restored data takes precedence over older data.
+    1. The staged data of an interrupted restore, unless there is no other data.
+    2. Data that was restored from survivors but never used, while the previous cluster advanced.
+    3. Data from before the last restore.
 
-    :param named: the ID of the cluster whose data to use; empty if the user has not chosen a cluster.
-    :raises InvalidInput: the hosts have data of several clusters.
+    The source remembers the cluster IDs of the chosen data, and also the IDs of ``cluster`` if both share an ID.
+
+    :param passing: the temporary file on the controller through which the data is copied.
+    :param named: if not empty, only data that has this current or previous cluster ID counts.
+    :raises InvalidInput: ``named`` is empty, and the hosts have data of several clusters.
     """
     data_by_host = {
         host: host_observed.data
@@ -451,7 +485,11 @@ def _find_survivor_source(observed: ObservedHosts, passing: str, cluster: Identi
 
 
 def _is_outdated(copy: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
-    """Return whether ``copy`` was restored from survivors but never used, while the previous cluster advanced."""
+    """Return whether ``copy`` was restored from survivors but never used, while the previous cluster advanced.
+
+    That is the case if ``copy`` is still in term 1, and some data in ``everything`` has the previous cluster ID of
+    ``copy`` and a higher term and index than the survivor had at the restore.
+    """
     former = [data for data in everything if (data.cluster_id,) == copy.former_ids[:1]]
     reached = max(((data.last_term, data.last_index or 0) for data in former), default=(0, 0))
     return copy.last_term == 1 and any(copy.former_end) and reached > copy.former_end

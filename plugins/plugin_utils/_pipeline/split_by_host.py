@@ -124,9 +124,10 @@ def host_plan(
 ) -> HostPlan:
     """Return what a host needs of its cluster's plan.
 
-    That is the host's step in each turn, the options of the modules, and its other tasks: releases to install, ports to
-    open and verify, certificates, a proxy, users and the backup timer. The first member that stays manages the users.
-    Standbys take no scheduled backups.
+    That is the host's step in each turn, the options of the modules, the hosts that must succeed before another round,
+    and the host's other tasks: releases to install, ports to open and verify, certificates, a proxy, users and the
+    backup timer. The first member that is not removed manages the users. Standbys take no scheduled backups, and the
+    timer of a proxy's host is left alone.
 
     :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
     :param at_once: whether tasks run on all hosts of the play at the same time.
@@ -207,15 +208,20 @@ def host_plan(
 
 
 def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
-    """Return whether the host's server runs another version than the name of its release directory says."""
+    """Return whether any step of the host lists a change with the key ``version``.
+
+    The planner lists that change if a server runs another version than the name of its release directory says, or if an
+    adoption changes the version.
+    """
     steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
     return any(change.key == "version" for step in steps for change in step.changes)
 
 
 def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
-    """Return the cluster's minor version and the target release of this step, in an upgrade over several steps.
+    """Return the lowest observed minor version and this plan's highest desired version, in an upgrade in steps.
 
-    For any other plan, the result is an empty tuple.
+    The result is an empty tuple if this is the first round and no later steps follow, if no version was observed, or if
+    no server is older than that desired version.
     """
     if not (cluster.later or cluster.round):  # an operation accepts any version, even an invalid version
         return ()
@@ -303,7 +309,8 @@ def _operation_fields(
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
     """Return the firewall's name and the etcd ports that it blocks, or an empty dictionary if no port is blocked.
 
-    The key ``zone`` is the firewalld zone of the member's address. It is missing for the default zone.
+    The client port and the peer port are checked; for a proxy, only the client port. If a firewalld zone has one of the
+    member's addresses, that zone decides and is returned as ``zone``. Otherwise, the default rules decide.
     """
     firewall = cluster.observed[spec.host].firewall
     if firewall is None:
@@ -343,7 +350,11 @@ def new_log_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
 
 
 def _needs_schedule(spec: MemberSpec, observed: ObservedHost) -> bool:
-    """Return whether the host's backup timer must be written or removed."""
+    """Return whether the host's backup timer must be written or removed.
+
+    With ``backup_every``, that is the case unless the timer is up to date. Without it, that is the case if a timer
+    exists.
+    """
     backup = observed.backup
     if not spec.backup_every:
         return backup is not None and backup.scheduled
@@ -420,7 +431,10 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 
 
 def is_idle(plan: HostPlan) -> bool:
-    """Return whether the host has nothing to do. If its cluster's plan has any turn, no host of the cluster is idle."""
+    """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task.
+
+    The other tasks are to install releases, open ports, run a proxy, manage users and change the backup timer.
+    """
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
     return not (plan.length or has_tasks)
 
@@ -428,8 +442,11 @@ def is_idle(plan: HostPlan) -> bool:
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
     """Yield the role's task files that carry out these host plans, in order, as ``{"tasks": FILE}``.
 
-    The entry for a turn also has the turn's number in ``turn``. Ansible runs the includes of a loop in the order of the
-    hosts, not of the loop. So all hosts include the same files, and skip the tasks that they do not need.
+    A file is yielded if any plan has a value in one of the fields that ``_TASKS`` lists for the file. Each turn of the
+    longest plan has its own entry, with the turn's number in ``turn``.
+
+    Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
+    and skip the tasks that they do not need.
     """
     for file, fields in _TASKS.items():
         if file == "turn":
@@ -455,7 +472,8 @@ def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: i
 def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
     """Return a host's plan as plain data, without the fields for an operation or certificates if they are unused.
 
-    The additional key ``restic`` says whether the host needs restic.
+    The additional key ``restic`` is true if a restic repository is configured, and the host either writes a backup
+    timer or has a step that bootstraps, takes a backup, provides a restore's source or restores keys.
     """
     unused = {name for names in _OPTIONAL_FIELD_GROUPS if not getattr(plan, names[0]) for name in names}
     uses_restic = plan.schedule.get("every") or any(step.get("action") in _RESTIC_ACTIONS for step in plan.steps)
@@ -466,10 +484,13 @@ def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
     """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
 
-    A cluster is planned again after a cold start, a restore, a switchover, a plan that only installs certificates, a
-    bootstrap that leaves out standbys, or if it is ``unfinished``. The result is then the hosts that act in this plan,
-    or all hosts for a switchover without turns. The number of rounds is limited, so that a run does not keep restarting
-    a cluster that loses its quorum again after a cold start.
+    For the first round of a switchover without turns, these are all hosts. Otherwise, these are the hosts that have a
+    step in this plan, in two cases:
+
+    * The plan is ``unfinished``, or is a bootstrap of a cluster with standbys, and ``_LAST_ROUND`` is not reached.
+    * The plan is a cold start, a restore or a switchover, or only installs certificates, and
+      ``_LAST_ROUND_AFTER_COLD_START`` is not reached. This lower limit keeps a run from restarting a cluster that loses
+      its quorum again after each cold start.
 
     :param unfinished: whether an upgrade or a TLS change needs another plan.
     """
@@ -489,14 +510,23 @@ def encode_host_step(
 ) -> dict[str, t.Any]:
     """Return the host's step in the turn with index ``number`` as plain data, or an empty dictionary if it has no step.
 
-    The key ``needs`` lists the hosts that must not have failed before the step. Usually these are all hosts that act in
-    any turn, because a failed installation must prevent every turn. A cold start only needs the hosts of earlier turns,
-    because the cluster serves no client until the cold start has finished. A first start needs ``everyone``, the hosts
-    of all members, because each host has verified that it reaches the new member. So does an upgrade in steps, because
-    each host has installed its later releases.
+    The result also describes the turn: its hosts, and how many servers must start if they start together. Such servers
+    start in the same task. If tasks do not run on all hosts ``at_once``, a second task waits for the servers
+    (``two_phase``).
 
-    Servers that start together do so in the same task. If tasks do not run on all hosts ``at_once``, a second task
-    waits for the servers (``two_phase``).
+    The key ``needs`` lists the other hosts that must not have failed before the step. The first rule that applies
+    decides:
+
+    1. A step that reconnects a member at new peer URLs needs no host, because it waits for a quorum of any members.
+    2. A step of a cold start needs the hosts of earlier turns, except for steps that only install certificates, because
+       the cluster serves no client until the cold start has finished.
+    3. Any other step needs all hosts that act in any turn, because a failed installation must prevent every turn. In an
+       upgrade in steps, it also needs ``everyone``, because each host has installed its later releases.
+
+    The first start of a member additionally needs the hosts of its turn and ``everyone``, because each host has
+    verified that it reaches the new member.
+
+    :param everyone: the hosts of all members.
     """
     turn = cluster_plan.turns[number]
     steps = turn.steps
@@ -528,8 +558,9 @@ def encode_host_step(
 def credentials(desired: Desired) -> dict[str, str]:
     """Return the module options ``ca_path``, ``client_cert`` and ``client_key`` for connecting to the cluster.
 
-    The files come from the server's settings, because a server's own certificate usually works as a client certificate.
-    The result is empty if clients connect without TLS or need no certificate.
+    The result is empty if the server has no trusted CA file or no HTTPS client URL. The certificate and key are the
+    server's client certificate (``ETCD_CLIENT_CERT_FILE``) if that is set, or else its server certificate, which
+    usually works as a client certificate. Paths in a container are converted to paths on the host.
     """
     settings = desired.environment
     authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
@@ -544,8 +575,13 @@ def credentials(desired: Desired) -> dict[str, str]:
 def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.Sequence[str]) -> dict[str, str]:
     """Return the environment variables for etcdctl on the host: its endpoints, its certificates and ``NO_PROXY``.
 
-    ``NO_PROXY`` includes the ``others``, so that ``--cluster`` reaches them directly. The endpoints of a standby member
-    are its listen URLs, because a standby does not serve at the URLs that it advertises.
+    The endpoints are the member's own client URLs. A standby member uses its listen URLs instead, because it does not
+    serve at the URLs that it advertises. With ``ETCD_AUTO_TLS`` and no CA in ``login``, etcdctl skips the verification
+    of the server's self-signed certificate.
+
+    :param login: the options ``ca_path``, ``client_cert`` and ``client_key``, or an empty mapping.
+    :param others: the client URLs of other members. ``NO_PROXY`` has their hosts as well as the member's own, so that
+        ``--cluster`` reaches them directly.
     """
     stands_by = STANDS_BY in desired.environment
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
@@ -561,9 +597,13 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
 def peers(
     desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
 ) -> list[str]:
-    """Return the client URLs of the other voters, both desired and listed, including the voters on absent hosts.
+    """Return the client URLs of the other voters without duplicates: first the desired URLs, then the listed URLs.
 
-    Listed URLs that would lead the host to itself are left out, as are the URLs of members that are ``leaving``.
+    The member list also covers the voters on absent hosts. Listed URLs that other machines cannot use, such as wildcard
+    addresses, are left out. So are listed loopback URLs, unless all hosts are on one machine. The member's own desired
+    URLs and the desired URLs of proxies are never included.
+
+    :param leaving: the names of members to leave out. A listed member may also be given by its ID.
     """
     alone = len({spec.machine for spec in cluster.specs}) <= 1
     desired_urls = [

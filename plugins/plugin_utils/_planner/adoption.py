@@ -40,6 +40,8 @@ def changes_in_effect(desired: Desired, observed: ObservedHost) -> tuple[Change,
     """Return the changes that an adoption makes to a server's version, effective settings, and unit or container.
 
     A different spelling, an explicitly set default value, or a flag instead of an environment variable is not a change.
+    Bootstrap settings, unknown variables and ``_UNCOMPARED_SETTINGS`` are not compared. The new value of a listen
+    setting has a remark if the server is no longer limited to loopback addresses.
     """
     after = Version.parse(desired.version)
     before = observed.version or after
@@ -66,15 +68,17 @@ def _becomes_reachable(variable: str, before: str | None, after: str | None) -> 
 
 
 def listens_on_loopback_only(settings: t.Mapping[str, str]) -> bool:
-    """Return whether only clients in the host's own network can reach a server with these settings."""
+    """Return whether all client listen URLs in these settings are loopback addresses, or no such URL is set."""
     urls = {name: value for name, value in settings.items() if name.startswith("ETCD_LISTEN_CLIENT") and value}
     return all(is_loopback(host) for host, _port in listen_addresses("", urls))
 
 
 def list_stranded_containers(observed: ObservedHost) -> list[str]:
-    """Return the containers that are connected to a server through the network of the server's container.
+    """Return the sorted names of the containers that are connected to a server through its container's own network.
 
-    The address that they use, and the name that leads to it, end with that container.
+    These are the clients in containers that connect to an address that the host does not have. That address, and the
+    name that leads to it, end with the server's container. The result is empty unless the server runs in a container
+    with its own network.
     """
     supervisor = observed.process.keeper if observed.process is not None else None
     if supervisor is None or supervisor.ports is None or observed.clients is None:
@@ -91,7 +95,8 @@ def list_stranded_containers(observed: ObservedHost) -> list[str]:
 def _find_lost_features(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
     """Yield a change for each feature of the current unit or container that the new unit does not keep.
 
-    Examples are unit directives, an HTTP proxy and the container engine's log.
+    The features are unit directives and their container equivalents, an HTTP proxy, and the engine's log of a container
+    that no systemd unit runs. Nothing is yielded if the server is not running.
     """
     process = observed.process
     if process is None:
@@ -147,8 +152,8 @@ def find_adoption_obstacles(
     The obstacles are:
 
     * a problem with the server's supervisor
-    * a server that is down, if the desired minor version is not the cluster's version
-    * an etcd_deployment other than systemd
+    * a server that is down, if the cluster's version is known and differs from the desired minor version
+    * an etcd_deployment other than systemd, if the server runs or has a supervisor
     * a learner that is not meant to be a standby
     * a name, peer URLs or client URLs that differ from the variables
     * a running server whose data does not belong to etcd_user
@@ -212,7 +217,8 @@ def _compare_urls(desired: Desired, member: Member, observed: ObservedHost) -> t
 def _tls_remedy(observed: ObservedHost) -> str:
     """Return the remedy for a member whose URLs only differ from the desired URLs in their scheme.
 
-    Either the variables lack the certificates that the member uses, or they enable TLS for a member without TLS.
+    If the TLS settings of the running server include an HTTPS URL, the remedy is to copy these settings to
+    etcd_settings. Otherwise, the remedy is to remove the TLS settings from etcd_settings until the member is adopted.
     """
     environment = observed.running
     present = [

@@ -27,16 +27,17 @@ _CONSEQUENCES = {
 def handle_alarms(
     view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[str, Member]
 ) -> tuple[list[Turn], list[Message]]:
-    """Add the disarming of NOSPACE to the turns if a voter is healthy and all members are within their quota.
+    """Add the disarming of NOSPACE to the turns if that is safe, and return the turns and the warnings.
 
-    Returns the turns and the warnings. If nothing is disarmed, the turns are unchanged, and the warnings describe the
-    alarms and the full databases.
+    NOSPACE is disarmed if it is the only alarm, a voter is healthy, and no database exceeds its desired quota. There
+    are no warnings in that case. Otherwise, the turns are unchanged, and the warnings describe the alarms and the full
+    databases.
 
     etcd keeps the alarm even when there is space again. Before 3.6, disarming also lets corrupt members accept writes,
     so NOSPACE has to be the only alarm.
 
-    The alarm is disarmed after the last restart. If no member restarts, it is disarmed in a new first turn, so that a
-    member that fails to start cannot delay the disarming.
+    The alarm is disarmed after the last restart that does not promote a learner. Without such a restart, a healthy
+    voter disarms it in a new first turn, so that a member that fails to start cannot delay the disarming.
     """
     full = list(_describe_full_hosts(view))
     healthy = [desired for desired in view.desired if view.is_healthy(desired.host) and desired.host in listed]

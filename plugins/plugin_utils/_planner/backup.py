@@ -18,9 +18,9 @@ from .view import ClusterView
 
 
 def draft_backup(view: ClusterView) -> Draft:
-    """Draft a snapshot by one healthy voter, preferably a follower.
+    """Draft a snapshot by one healthy voter whose backup directory responds, preferably a follower.
 
-    :raises PlanRefused: no voter can write a snapshot.
+    :raises PlanRefused: no voter is healthy, or the backup directory of every healthy voter does not respond.
     """
     voters = view.healthy_voters()
     if not voters:
@@ -34,12 +34,17 @@ def draft_backup(view: ClusterView) -> Draft:
 
 
 def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
-    """Return the plan with a final backup if backups are scheduled and the latest backup is from another minor version.
+    """Return the plan with final backup turns if scheduled backups are from another minor version than the desired one.
 
-    A release cannot read the databases of a later release, so after a downgrade every host with a backup of a later
-    version takes a new backup. Otherwise one voter does, preferably a follower. A plan with such a backup has the kind
-    ``converge``. The plan is unchanged if the hosts desire different minor versions, or if no voter can write a
-    snapshot.
+    Only hosts with a backup timer and a backup of a known version count. The first rule that applies decides:
+
+    1. The plan is unchanged if there is no such host, if the hosts desire different minor versions, or if no healthy
+       voter can write a snapshot.
+    2. Every host whose backup is from a later minor version takes a new backup, in its own turn, because a release
+       cannot read the databases of a later release.
+    3. If the newest backup is from an earlier minor version, one voter takes a new backup, preferably a follower.
+
+    The snapshots go to the directory of the newest backup. A plan with such a backup has the kind ``converge``.
     """
     backups = {}
     for host, observed in view.observed.items():

@@ -29,7 +29,16 @@ _TOKEN_SETTINGS = ("ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_DISCOVERY_TOKEN", "ETCD_D
 def draft_bootstrap(view: ClusterView) -> Draft | None:
     """Draft a new, resumed or repeated bootstrap. Return ``None`` if the cluster may have formed already.
 
-    :raises PlanRefused: hosts are missing, or data of an earlier bootstrap is in the way.
+    The data matches a known token if that token and the desired peer URLs yield the cluster ID and the member IDs in
+    the data of all hosts. The first rule that applies decides:
+
+    1. If any host is neither blank nor still waiting in its bootstrap, return ``None``.
+    2. If no host has data, draft a first start.
+    3. If the data matches a token, and no WAL has more entries than there are desired members, resume the bootstrap.
+    4. If the data matches no token, and all WALs have only their initial entries, move the data aside and start again.
+    5. Otherwise, return ``None``.
+
+    :raises PlanRefused: hosts are absent although nothing was written yet, or the chosen draft is refused.
     """
     if any(condition(view.observed[desired.host]) not in ("blank", "waiting") for desired in view.desired):
         return None
@@ -60,7 +69,8 @@ def fresh_token(cluster: str, observed: t.Mapping[str, ObservedHost]) -> str:
 def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
     """Return whether a host is still bootstrapping and its WAL has only the initial entries, one for each member.
 
-    Nothing has been written to such a member.
+    Nothing has been written to such a member. The members are counted in the host's ``ETCD_INITIAL_CLUSTER``, or else
+    in the desired state.
     """
     size = len(parse_initial_cluster(view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER", "")))
     is_waiting = condition(view.observed[desired.host]) == "waiting"
@@ -70,8 +80,11 @@ def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
 def _draft_first_start(view: ClusterView) -> Draft:
     """Draft the first start of all members at the same time, except the hosts in etcd_remove_members.
 
+    If no host remains, the draft does nothing. The turn succeeds once a quorum has started; with a discovery service,
+    all members must start.
+
     The cluster token is etcd_bootstrap_token, or else the token of a server that is already starting, or else a new
-    token.
+    token. The messages name the token, and warn of a reused token and of incomplete data.
 
     :raises PlanRefused: hosts are absent, or a bootstrap by discovery has no discovery service.
     """
@@ -132,10 +145,10 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
     """Draft a new bootstrap that first moves aside the data of a failed bootstrap with other variables.
 
     This happens, for example, after an address was corrected. It is only safe if nothing was ever written: a new WAL
-    has exactly one entry for each member. With fewer hosts than entries, the missing hosts may have formed a quorum.
-    The same is true of the existing members of a cluster that a host was going to join.
+    has exactly one entry for each member.
 
-    :raises PlanRefused: the data may belong to a cluster that has formed.
+    :raises PlanRefused: a WAL has more entries than there are desired hosts, so the missing hosts may have formed a
+        quorum; a host was going to join an existing cluster; or the first start is refused.
     """
     states = [view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE") for desired in with_data]
     if "existing" in states or len(view.desired) < max(_last_index(view, desired) for desired in with_data):
@@ -196,9 +209,11 @@ def _warn_of_reused_token(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _make_first_settings(view: ClusterView, desired: Desired, token: str) -> dict[str, str]:
-    """Return the environment variables for a member's bootstrap, depending on its bootstrap method.
+    """Return the environment variables with which a member bootstraps a new cluster.
 
-    etcd treats an empty ``ETCD_INITIAL_CLUSTER`` as unset.
+    A static bootstrap lists all desired members in ``ETCD_INITIAL_CLUSTER``. The other methods leave that variable
+    empty, which etcd treats as unset, and add the settings in ``desired.first_start``. The cluster state is ``new``.
+    ``ETCD_INITIAL_CLUSTER_TOKEN`` is set to ``token``, except with a discovery service.
     """
     if desired.bootstrap == "static":
         return _make_static_settings(view, token)
@@ -216,9 +231,10 @@ def _make_static_settings(view: ClusterView, token: str) -> dict[str, str]:
 
 
 def _find_token_in_progress(view: ClusterView) -> str:
-    """Return the cluster token of a server that is running or starting, or an empty string if there is no such server.
+    """Return the cluster token of the first server that is running or starting with a token, or an empty string.
 
-    The token must be reused, because a server that has just started may write its data at any time.
+    The token must be reused, because a server that has just started may write its data at any time. Hosts that
+    bootstrap through a discovery service are skipped, because that service needs a new token.
     """
     for desired in view.desired:
         if desired.bootstrap == "discovery":
@@ -244,7 +260,11 @@ def _find_common_token(view: ClusterView, with_data: t.Sequence[Desired]) -> str
 
 
 def _list_tokens(view: ClusterView) -> list[str]:
-    """Return the tokens that a bootstrap of these hosts may have used. An interrupted run may have left several."""
+    """Return the tokens that a bootstrap of these hosts may have used, without duplicates.
+
+    These are etcd_bootstrap_token, and then the tokens in each host's bootstrap settings and running server. An
+    interrupted run may have left several tokens.
+    """
     tokens = [view.options.token]
     for desired in view.desired:
         environments = (view.bootstrap_settings(desired.host), view.observed[desired.host].running)

@@ -49,7 +49,14 @@ def warn_of_affected_clients(
     circumstances: Circumstances,
     name_addresses: NameAddresses = name_no_addresses,
 ) -> list[str]:
-    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd."""
+    """Return a warning for each effect that the plan has on connected clients and on units that depend on etcd.
+
+    Effects on the whole cluster, such as a restore or a new CA, apply to every client. In addition, a client is
+    affected if its member stops for good, or else if its member restarts with settings that break the connection or the
+    login. Each warning names the cause, the clients, and what they need. A plan without steps has no warnings.
+
+    :param name_addresses: finds the names of the clients' addresses.
+    """
     steps = [step for turn in plan.turns for step in turn.steps]
     if not steps:
         return []
@@ -111,11 +118,15 @@ def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequ
 def _find_restart_effects(
     client: Client, desired: Desired, observed: ObservedHost, circumstances: Circumstances, urls: t.Sequence[str]
 ) -> t.Iterator[_Effect]:
-    """Yield the effects that the restart of a member with its desired settings has on a client of that member.
+    """Yield at most two effects that the restart of a member with its desired settings has on a client of that member.
 
-    The first possible effect is on the connection: the client's address or port closes, HTTP or HTTPS is no longer
-    accepted, or a client certificate becomes mandatory. The second is that, with authentication, the client's token
-    becomes invalid.
+    The effect on the connection is the first of these that applies: the client's address or port closes, HTTP or HTTPS
+    is no longer accepted, or a client certificate becomes mandatory for HTTPS.
+
+    If the cluster has users, the client must also log in again if ``auth-token`` changes, or else if the member uses
+    simple tokens, which it forgets in a restart.
+
+    :param urls: the client URLs that remain, which an effect offers.
     """
     before, after = observed.running, desired.environment
     schemes = _list_schemes(before, client.server_port)
@@ -137,7 +148,9 @@ def _find_restart_effects(
 def is_served(address: str, port: int, desired: Desired) -> bool:
     """Return whether the desired server may accept clients at an IP address and port.
 
-    The result is true in case of doubt: if the address is empty, or if the server listens on that port at a host name.
+    The server must listen on that port at a matching address or a wildcard address. Without listen settings, etcd's
+    default URL applies. The result is true in case of doubt: if the address is empty, or if the server listens on that
+    port at a host name.
     """
     settings = {name: urls for name, urls in desired.environment.items() if name.startswith("ETCD_LISTEN_CLIENT")}
     return not address or any(
@@ -175,7 +188,11 @@ def _need_urls(urls: t.Sequence[str]) -> str:
 def _warn_of_dependents(
     observed: t.Mapping[str, ObservedHost], restarting: t.Container[str], leaving: t.Container[str]
 ) -> t.Iterator[str]:
-    """Yield warnings of the systemd units that stop together with etcd."""
+    """Yield up to two warnings that name the systemd units that stop together with etcd.
+
+    One warning covers the ``restarting`` hosts, where the units start again. The other covers the ``leaving`` hosts,
+    where the units stay stopped.
+    """
     for hosts, outcome in ((restarting, "They are started again with etcd"), (leaving, "They stay stopped")):
         units = [
             Client(unit, host, host, "", 0, 0)
@@ -189,9 +206,10 @@ def _warn_of_dependents(
 
 
 def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]) -> t.Iterator[str]:
-    """Yield a warning for each member that advertises a client URL of its own host at which it does not listen.
+    """Yield a warning for each advertised client URL at a member's own or loopback address where it does not listen.
 
-    An address that the host does not have may be forwarded to the member, and is not reported.
+    An address that the host does not have may be forwarded to the member, and is not reported. Standby members and URLs
+    without a port are skipped.
     """
     for member in desired:
         addresses = observed[member.host].system.addresses
@@ -210,10 +228,11 @@ def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, Obs
 def warn_of_changed_users(
     observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses, *, enables_authentication: bool
 ) -> list[str]:
-    """Return a list with the warning for a change of users, roles or permissions, or an empty list.
+    """Return a list with the one warning for a change of users, roles or permissions, or an empty list.
 
-    Connected clients need a warning if the run enables authentication, or if a member issues JWTs: every such change
-    invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
+    There is no warning without connected clients. If the run enables authentication, the warning says that clients need
+    a user. Otherwise, if a member issues JWTs, it says that clients must log in again: every such change invalidates
+    all JWTs, including the tokens of other users. Simple tokens stay valid.
     """
     names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
     if names and enables_authentication:

@@ -54,11 +54,14 @@ def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView
 
 
 def choose_cluster_by_data(view: ClusterView, *, only_healthy: bool = False) -> ClusterView:
-    """Return the view with the ID of the cluster whose data the hosts have.
+    """Return the view with the ID of the cluster whose data the hosts have, or with an empty ID if no host counts.
 
-    Two inventories may have a cluster of the same name. Data from before a restore belongs to the restored cluster.
+    Two inventories may have a cluster of the same name, so the name is not enough. A host does not count if it has no
+    data, has the data of an unused server, or has a cluster ID that any host records as its ID before a restore. With
+    ``only_healthy``, unhealthy hosts do not count either.
 
-    :raises PlanRefused: the hosts have data of several clusters.
+    :raises PlanRefused: the hosts have data of several clusters, and etcd_replace_members does not choose one in a
+        convergence.
     """
     former_ids = {cluster_id for observed in view.observed.values() for cluster_id in observed.data.former_ids}
     hosts = []
@@ -101,7 +104,10 @@ def leave_split_clusters(view: ClusterView) -> tuple[ClusterView, list[Message]]
 
 
 def find_split_clusters(view: ClusterView) -> list[list[Desired]]:
-    """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list."""
+    """Return the hosts of each cluster with a quorum if some of these clusters share an ID, or else an empty list.
+
+    Unused servers that only a package has started are ignored.
+    """
     hosts = {desired.host: desired for desired in view.desired if not view.observed[desired.host].unused}
     observed = {host: view.observed[host] for host in hosts}
     groups = group_by_cluster(observed, [desired.peer_urls for desired in view.desired])
@@ -122,8 +128,9 @@ def refuse_several_clusters(
 ) -> Refusal:
     """Return the refusal for hosts that are in several clusters.
 
-    The refusal says which host is in which cluster, and which option keeps each cluster. It does not offer to keep a
-    cluster that a restore has replaced.
+    The refusal says which host is in which cluster. If a member name occurs twice, it offers no option. Otherwise, it
+    gives the value of etcd_replace_members that keeps each cluster. It does not offer to keep a cluster that a restore
+    has replaced, unless that is true of all clusters.
 
     :param clusters: the member names by host, for each cluster ID. Clusters of two inventories may share names.
     """

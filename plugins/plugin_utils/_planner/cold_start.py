@@ -28,10 +28,10 @@ from .view import ClusterView
 def draft_cold_start(view: ClusterView) -> Draft:
     """Draft the start of the members that have their data, in a cluster without a quorum.
 
-    If the hosts have data of several clusters, one cluster is chosen. Members with new addresses wait if the other
-    members form a quorum; otherwise the plan also updates the member list. Voters that were added but have never
-    started are bootstrapped if the quorum needs them. Fewer members than a quorum only start if absent hosts may
-    complete the quorum.
+    If the hosts have data of several clusters, one cluster is chosen. Hosts with a copy of another member's data do not
+    start. Members with new addresses wait if the other members form a quorum; otherwise the plan also updates the
+    member list. Voters that were added but have never started are bootstrapped if the quorum needs them. Fewer members
+    than a quorum only start if absent hosts may complete the quorum.
 
     :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
         data or data of several clusters, and etcd_replace_members does not resolve that.
@@ -93,7 +93,10 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
 
 
 def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
-    """Warn if the quorum was lost again during this run, or if removals and replacements must wait for a quorum."""
+    """Warn that the quorum was lost again if this is not the run's first plan for the cluster.
+
+    If etcd_remove_members or etcd_replace_members is set, also warn that these changes wait for a quorum.
+    """
     if view.options.again:
         yield PlanWarning(
             "the quorum that this run restored was lost again: check the servers' logs before you run again"
@@ -103,7 +106,7 @@ def _warn_of_options(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _warn_of_missing_data(view: ClusterView, first_starts: t.Sequence[Step]) -> t.Iterator[Message]:
-    """Warn of the members that stay down because they have no data."""
+    """Warn of each desired member that stays down because it has no data and no step in ``first_starts``."""
     starting = {step.host for step in first_starts}
     for desired in view.desired:
         observed = view.observed[desired.host]
@@ -116,8 +119,14 @@ def _start_together(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns in which the members start at the same time, and warnings about postponed restarts.
 
-    Members with a nearly empty WAL start in a second turn, unless the quorum needs them. A running member with changed
-    settings is not restarted if other members start, because starting them may be enough for a quorum.
+    The first turn has the ``first_starts`` and the members ``with_data``. Members with a nearly empty WAL start in a
+    second turn, unless the quorum needs them. Empty turns are left out.
+
+    A running member with changed settings gets a warning instead of a restart if any member is down or starts for the
+    first time, because starting that member may be enough for a quorum.
+
+    :param needed: the size of a quorum. The first turn requires that many servers, less the absent hosts and the
+        members whose restart is postponed.
     """
     others_start = bool(first_starts) or any(view.observed[desired.host].process is None for desired in with_data)
     kept_running = [desired.host for desired in with_data if others_start and view.needs_restart(desired)]
@@ -161,10 +170,13 @@ def _reconnect(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
 def _draft_minority_start(
     view: ClusterView, with_data: t.Sequence[Desired], size: int, messages: t.Sequence[Message]
 ) -> Draft:
-    """Draft the start of fewer members than a quorum, if the absent hosts may complete the quorum.
+    """Draft one turn that starts the members that are down, although they are fewer than a quorum.
 
-    :raises PlanRefused: the absent hosts cannot complete the quorum, a host has no data, or there is no member to
-        start.
+    Members whose WAL has only the initial entries are not started.
+
+    :param size: the number of voters in the cluster.
+    :raises PlanRefused: there is no member to start, a desired host is not in ``with_data``, these hosts and the absent
+        hosts together are not a quorum, or a version change is refused.
     """
     down = [
         desired
@@ -199,9 +211,11 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:
     """Return the members that start first, in the order of the inventory.
 
+    These are all members whose WAL has more than the initial entries. If they are fewer than ``needed``, the size of a
+    quorum, members with a nearly empty WAL fill the gap, and running members are preferred.
+
     A nearly empty WAL may belong to a disk that was lost and replaced. Its member must not vote before the members that
-    know what was written, so it is only included if it is needed for a quorum. If exactly a quorum starts, every vote
-    is needed, and the longest raft log wins the election.
+    know what was written. If exactly a quorum starts, every vote is needed, and the longest raft log wins the election.
     """
     with_entries = [desired for desired in with_data if not has_only_initial_entries(view, desired)]
     nearly_empty = [desired for desired in with_data if desired not in with_entries]
@@ -213,8 +227,13 @@ def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], need
 def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Step]:
     """Return the first starts of voters that were added but have never started.
 
+    Only hosts that are not in ``with_data`` count. If a running server still has a member list, the host must match a
+    voter in that list that has not started. Without a list, the host's bootstrap settings must have the cluster state
+    ``existing``.
+
     Usually this is the second member of a cluster: once it is added, the first member has no majority alone. Founding
-    members are excluded, because they may have lost acknowledged writes that the other members do not have.
+    members (cluster state ``new``) are always excluded, because they may have lost acknowledged writes that the other
+    members do not have.
     """
     states = {
         desired.host: view.bootstrap_settings(desired.host).get("ETCD_INITIAL_CLUSTER_STATE")

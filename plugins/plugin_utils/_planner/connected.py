@@ -42,7 +42,12 @@ class Client:
 
 
 def list_clients(observed: t.Mapping[str, ObservedHost]) -> list[Client]:
-    """List the clients of all observed members. A connection from another member's host is named by its process."""
+    """List the clients of all observed members, from the members' incoming connections.
+
+    A connection from another observed host is replaced by that host's matching outgoing connections, so that the client
+    is named by its process. Each outgoing connection counts once for each member. If none matches, the incoming
+    connection is kept, unless the other host's own server or units connect to that address.
+    """
     hosts = {address: host for host, each in observed.items() for address in each.system.addresses}
     clients = []
     for host, each in observed.items():

@@ -25,8 +25,11 @@ MIN_FREE_PERCENT = 45
 def draft_defragmentation(view: ClusterView) -> Draft:
     """Draft the defragmentation of one healthy voter at a time, with the leader last.
 
-    Only large databases with much free space are defragmented. While the NOSPACE alarm is raised, all databases are
-    compacted and defragmented, and the alarm is disarmed. Corrupt members are skipped with a warning.
+    A member with an alarm other than NOSPACE counts as corrupt, and is always skipped with a warning. Other voters are
+    defragmented if their database has at least ``MIN_SIZE_BYTES``, of which at least ``MIN_FREE_PERCENT`` is free.
+
+    While NOSPACE is raised, these limits do not apply: each step also compacts the history, and the last step disarms
+    the alarm. Without any step, the draft has the kind ``nothing``.
 
     :raises PlanRefused: the cluster has no quorum.
     """

@@ -23,7 +23,9 @@ from .view import ClusterView
 def draft_destruction(view: ClusterView) -> Draft:
     """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
 
-    The draft has no turns if etcd_destroy only names other clusters, or if the hosts have nothing to remove.
+    If etcd_destroy only names other clusters, or if the hosts have nothing to remove, the draft has no turns and
+    nothing is refused. Otherwise, the draft warns of members outside the inventory and of other tools' proxies, which
+    keep running.
 
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """
@@ -44,7 +46,11 @@ def draft_destruction(view: ClusterView) -> Draft:
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
-    """Return a phrase that says what happens to a host's data, or an empty string if the host has nothing to remove."""
+    """Return a phrase that says what happens to a host's data, or an empty string if the host has nothing to remove.
+
+    A host without data still has something to remove if it has the collection's configuration, a running server or a
+    proxy.
+    """
     if observed.data.initialised:
         return f"its data in {observed.data.path} is {'deleted' if delete_data else 'moved aside'}"
     if condition(observed) != "blank" or observed.process is not None or observed.files.proxy:
@@ -53,7 +59,7 @@ def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
 
 
 def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[Refusal]:
-    """Refuse to destroy a cluster that the user has not named, or only a part of a cluster."""
+    """Yield a refusal if etcd_destroy is empty, and a refusal if any host of the cluster is absent."""
     cluster = view.options.cluster
     if not view.options.destroy:
         hosts = ", ".join(step.host for step in steps)

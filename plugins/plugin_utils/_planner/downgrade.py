@@ -23,9 +23,12 @@ def cancel_downgrade(
 ) -> tuple[list[Turn], list[Message]]:
     """Return the turns with a step that cancels a downgrade in progress, and a note about the cancellation.
 
-    The first step that starts a server or syncs its files also cancels the downgrade. Without such a step, a turn on a
-    healthy member is appended. The turns are unchanged if no downgrade is in progress, or if the etcd_version of any
-    host still asks for it.
+    The turns are unchanged, and there is no note, if no downgrade is in progress, or if any ``staying`` member desires
+    the downgrade's minor version or an older version.
+
+    Otherwise, the first step that starts or restarts a server or syncs its files also cancels the downgrade. Without
+    such a step, a turn on the first healthy staying member is appended. If no such member is healthy, only the note is
+    added.
     """
     target = find_agreed_versions(view).target
     if target is None or any(Version.parse(desired.version)[:2] <= target[:2] for desired in staying):

@@ -45,7 +45,12 @@ def make_step(
     changes: tuple[Change, ...] | None = None,
     **fields: t.Any,
 ) -> Step:
-    """Return a step that lists its changes: by default, the differences between the host and the desired state."""
+    """Return a step for the desired member's host, with the changes that the step lists in the plan.
+
+    By default, these are the changes that need a restart or, if there are none, the changes to the host's files.
+
+    :param fields: further fields of the ``Step``.
+    """
     observed = view.observed[desired.host]
     if changes is None:
         changes = find_restart_changes(desired, observed) or find_file_changes(desired, observed)

@@ -46,7 +46,8 @@ def has_stragglers(survivors: ClusterView) -> bool:
 def draft_failover(view: ClusterView) -> Draft:
     """Draft a stop of the reachable servers in the lost data center, then a restore in the surviving data center.
 
-    If the surviving members were not standbys, their servers are stopped first, too.
+    If no surviving member is configured as a standby, the surviving servers are stopped first, too, because voters may
+    regain a quorum while their data is read.
 
     :raises PlanRefused: the other data center is not lost, or the restore is refused.
     """
@@ -88,8 +89,12 @@ def share_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | No
 def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
     """Yield warnings and refusals about the members in the fence record that have not rejoined.
 
-    Warns that these members are lost, and also if the TLS settings for peers change. Refuses a plan after which no
-    member has an address that the lost members know.
+    Nothing is yielded without a record, or if each recorded member matches a listed or desired member. Otherwise:
+
+    * Warn that these members are lost.
+    * Refuse the plan if a current member has an address that the lost members know, but no member will have such an
+      address after the moves and removals. Lost members learn at these addresses that they are fenced.
+    * Warn if the TLS settings for peers change on any member.
     """
     members = view.members or ()
     lost = find_lost(record, [*members, *view.desired]) if record is not None else []
@@ -112,7 +117,10 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
 
 
 def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a failover while a member is healthy, or while hosts are absent without being unreachable."""
+    """Refuse a failover while the cluster still serves, and for each absent host that is not simply unreachable.
+
+    The cluster still serves if any observed member is healthy, or if a host's fence check has found a peer that serves.
+    """
     datacenter = view.options.failover_to
     # Members that this run cannot log in to may still answer on their peer ports.
     serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]

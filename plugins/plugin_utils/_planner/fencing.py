@@ -26,7 +26,11 @@ _PEER_TLS_PREFIX = "ETCD_PEER_"
 def merge_records(
     observed: t.Iterable[ObservedHost], cluster_id: str, forgotten: t.Collection[str] = ()
 ) -> FenceRecord:
-    """Return the union of the fence records on all hosts of a cluster, without the members named in ``forgotten``."""
+    """Return the union of the fence records on the hosts whose data has this cluster ID.
+
+    The union has the records' members, without the names in ``forgotten``, and their previous cluster IDs. Both are
+    sorted.
+    """
     records = [host.fence.record for host in observed if host.fence and host.data.cluster_id == cluster_id]
     members = {name: url for record in records for name, url in record.members.items() if name not in forgotten}
     former_ids = {former_id for record in records for former_id in record.former_ids}
@@ -49,6 +53,10 @@ def find_lost_members(
     observed: t.Collection[ObservedHost], joining: t.Iterable[Desired] = (), forgotten: t.Collection[str] = ()
 ) -> list[str]:
     """Return the sorted names of the members that were lost in a failover or a restore, and have not rejoined.
+
+    These are the members in the hosts' fence records that match no listed or joining member by name or by peer address.
+    If any server has a quorum, only the records of clusters with a quorum count. The result is empty if no member is
+    listed or joining.
 
     :param joining: desired members that count as having rejoined.
     :param forgotten: the names of members to leave out.
@@ -103,10 +111,10 @@ def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool =
 
 
 def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
-    """Yield the fencing problems of one host, each with its remedy.
+    """Yield the fencing problems of one host, each with its remedy. A host without fencing has none.
 
-    The problems are: the member is fenced, fencing is incomplete, or the fence service fails, is missing or is
-    outdated.
+    If the member is fenced, one message says why. Otherwise, a message is yielded for each reason why fencing is
+    incomplete. In both cases, a further message follows if the fence service fails, is missing or is outdated.
 
     :param repairs: whether to leave out a missing or outdated fence service, because the run installs the service.
     """
@@ -133,7 +141,11 @@ def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
 
 
 def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
+    """Yield the changes that a member's fence record and fence service need. These changes need no restart.
+
+    The record changes if it differs from the desired record and the host has data. The service changes if it is missing
+    or outdated. Nothing is yielded if no fencing was observed or no record is desired.
+    """
     fence, record = observed.fence, desired.fence_record
     if fence is None or record is None:
         return
@@ -147,8 +159,16 @@ def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change
 def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequence[str]) -> str:
     """Return the latest known ID of a cluster, from which a restore derives the next cluster ID.
 
-    Members that miss the restore recognize the restored cluster by that sequence of IDs. The data of an unrelated
-    cluster on one of the hosts is ignored, even if its ID is greater.
+    The IDs that restores give to a cluster form a sequence, by which members that miss a restore recognize the restored
+    cluster. The starting point is the greatest ID in the first of these groups that is not empty:
+
+    1. The hosts whose data has one of the ``restored_ids`` as a current or previous ID. The data of an unrelated
+       cluster is thus ignored, even if its ID is greater.
+    2. All hosts with data.
+    3. The ``restored_ids``, or else the ID 0.
+
+    The result is the ID that is furthest along the same sequence, among the IDs in the hosts' data, the IDs that their
+    fence checks have seen, and the ``restored_ids``.
 
     :param restored_ids: the IDs that the cluster in the snapshot is known to have had.
     """

@@ -70,9 +70,15 @@ def _free_proxy_ports(view: ClusterView) -> list[Turn]:
 def _prepare(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:
     """Return the step with its preparations added to its fields and its reason.
 
-    Preparations are the removal of an unused server, a move of the data, a raft snapshot, or enabling a downgrade. A
-    step that decommissions a server also gets the member ID that the data must have, and the reason of a new member's
-    step gets the member's address.
+    In this order:
+
+    1. A step that decommissions a member's server gets the member ID that the data must have: the ID in the observed
+       data, or else the ID of the member that the step removes.
+    2. The reason of a new member's first start gets the member's address.
+    3. A step that starts a server on a host with an unused server first decommissions the unused server. Nothing else
+       is added to such a step.
+    4. The reason of a ``start`` or ``restart`` step gets the moves of the data. If the host's entry in
+       ``version_paths`` asks for it, the step also takes a raft snapshot first, or enables a downgrade.
     """
     if step.decommission and step.host not in view.unused:
         # Only this member's data may be moved aside: another run may put a new member on the host in the meantime.
@@ -106,7 +112,11 @@ def _describe_moves(observed: ObservedHost) -> str:
 
 
 def _find_manual_move(observed: ObservedHost) -> str:
-    """Return the directory to which a person has moved the data or the WAL, or an empty string."""
+    """Return the directory to which a person has moved the data or the WAL, or an empty string.
+
+    That is the observed data directory if it differs from the configured directory, or else the observed WAL directory
+    if that differs. The result is empty if the host has no data, or if the configured data directory is not absolute.
+    """
     settings, data = observed.environment or {}, observed.data
     data_dir = settings.get("ETCD_DATA_DIR", "")
     if not data.initialised or not data_dir.startswith("/"):

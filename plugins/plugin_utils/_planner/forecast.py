@@ -66,7 +66,9 @@ class Forecast:
         return dataclasses.replace(forecast, up=self.up | {member_id})
 
     def after_removal(self, member_id: str, *, verb: str = "leave") -> Forecast:
-        """Remove a member if it is listed, and add a refusal if the remaining voters would have no quorum.
+        """Return the forecast without a member, and with a refusal if no voter or no healthy quorum would remain.
+
+        The removal of a learner or of a member that is not listed is never refused.
 
         :param verb: completes "cannot ..." in the refusal.
         """
@@ -109,8 +111,8 @@ class Forecast:
     def _check_join(self, new: Member) -> t.Iterator[Refusal]:
         """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs.
 
-        For a new voter, the healthy voters must be a quorum of the enlarged cluster, except in a cluster with a single
-        voter.
+        The voters are only counted if the new member is a voter and the cluster has more than one voter. The healthy
+        voters must then be a quorum of the enlarged cluster.
         """
         voters = self.voters
         down = [member.label for member in voters if member.id not in self.up]

@@ -27,12 +27,20 @@ from .view import ClusterView
 def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
     """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join.
 
-    A host joins, in place of its listed member if it has one, in these cases:
+    The first rule that applies decides. In the first three, the host's listed member, if any, is removed first.
 
-    * it has lost its data, and etcd_replace_lost allows the replacement
-    * its data is from before a switchover or a failover
-    * its member has to be replaced (see ``_find_reason_to_replace``)
-    * it is not listed, and either has never been a member or is named in etcd_replace_members
+    1. A host joins if it has lost its data and ``lost`` has no reason against a replacement. Unless this host's own
+       server answers as that member, the member is only removed while it is unhealthy (``unless_healthy``).
+    2. A host joins if its data is from before a switchover or a failover.
+    3. A host with a listed member joins if etcd_replace_members names the member and it still needs the replacement. It
+       also joins if the member is a learner that lost its data before its promotion, or never started and is listed at
+       other peer URLs. Otherwise, the host keeps its member.
+    4. An unlisted host that has been a member only joins if etcd_replace_members names it. A host has been a member if
+       it has data or, except for a standby, the configuration of a member that has lost its data.
+    5. Any other host joins.
+
+    The step first decommissions the host, except under rule 5 if the host has neither a running server nor the
+    configuration of a former member.
     """
     observed = view.observed[desired.host]
     old_id = member.id if member else ""
@@ -68,7 +76,14 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
 
 
 def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
-    """Return the refusal for a host with data of another member or a newer cluster, or whose member was removed."""
+    """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
+
+    The first case that applies chooses the refusal: the data is from a newer cluster; the host has no data, so its
+    member was removed; or the data is another member's, with different codes for a listed and an unlisted host.
+
+    :param member: the member that is listed for the host, or ``None``.
+    :param lost: the reasons, by host, against an automatic replacement, which the refusal quotes.
+    """
     data = view.observed[desired.host].data
     if _is_of_newer_cluster(view, data):
         code = "data-of-another-member/newer"
@@ -92,7 +107,8 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
 def _join(view: ClusterView, desired: Desired, reason: str, *, remove: str = "", decommission: bool = True) -> Step:
     """Return a step that adds a host as a learner, or as a voter if the cluster would forget the promotion.
 
-    The step also promotes the learner, unless the learner is a standby.
+    The step also promotes the learner, unless the learner is a standby. If the host has no data now, the step does not
+    move aside data that appears in the meantime (``last_index`` is 0).
 
     :param remove: the ID of the member to remove first.
     :param decommission: whether the host's server is first stopped and its data moved aside.
@@ -135,8 +151,12 @@ def _find_reason_to_replace(view: ClusterView, desired: Desired, member: Member)
 def _still_needs_replacement(view: ClusterView, desired: Desired, member: Member) -> bool:
     """Return whether a member in etcd_replace_members has to be replaced. A previous run may have replaced it.
 
-    A member stays if it has usable data, or if it has never started and its host is blank. A member of a cluster that
-    has split off, and a learner whose promotion the cluster would forget, are always replaced.
+    The first rule that applies decides:
+
+    1. A member of a cluster that has split off, and a learner whose promotion the cluster would forget, are replaced.
+    2. A member with usable data stays.
+    3. A member that has never started stays if its host is blank.
+    4. Any other member is replaced.
     """
     observed = view.observed[desired.host]
     if desired.host in view.split_off or (member.is_learner and forgets_promotions(view)):
@@ -153,10 +173,15 @@ def _has_usable_data(data: ObservedData, member: Member) -> bool:
 
 
 def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) -> bool:
-    """Return whether a host in one of two data centers has data from before a switchover or a failover.
+    """Return whether a host has data from before a switchover or a failover.
 
-    That is a desired standby that has this cluster's data but is not listed, or a host with data of another cluster
-    with the same origin, unless that cluster was restored later and has served.
+    If the data has the current cluster ID, that is the case for a desired standby that is not listed.
+
+    Data with another ID is left behind if all of the following are true:
+
+    * The cluster has two data centers.
+    * The current and previous IDs that the hosts have recorded link that ID to the current ID.
+    * The data is not from a cluster that was restored later and has served.
     """
     own = view.observed[desired.host].data
     if own.cluster_id == view.cluster_id:
@@ -183,8 +208,9 @@ def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:
     """Return a clause for a step's reason that counts the raft entries which exist only in this host's old data.
 
-    Such entries arise if the cluster was restored from another member's data. The clause is empty if the data belongs
-    to the current cluster.
+    Such entries arise if the cluster was restored from another member's data. The count is the host's last index minus
+    the index at which the restored data ended. It is a lower bound if the host has a later term, and is called unknown
+    if either index is unknown. The clause is empty if the data belongs to the current cluster.
     """
     if own.cluster_id == view.cluster_id:
         return ""

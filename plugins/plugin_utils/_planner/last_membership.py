@@ -34,7 +34,10 @@ def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
 
 
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
-    """Return the members whose data these hosts have, with their peer URLs if a WAL contains the URLs."""
+    """Return one ``Member`` for each distinct member ID in the data of these hosts.
+
+    The members have no names. They have peer URLs if a WAL contains the URLs.
+    """
     urls = _read_peer_urls_from_wal(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
     return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
@@ -43,7 +46,8 @@ def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> l
 def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:
     """Return the listed peer URLs, by host, of the members that are desired at other URLs.
 
-    If no member list contains a member, the URLs in its last configuration are used.
+    The listed URLs come from the WALs or, if no WAL has any, from the last known member list of a running server. For a
+    member that this source lacks, the URLs in its last configuration are used. A member without known URLs is left out.
     """
     listed = _read_peer_urls_from_wal(view)
     listed = listed or {member.id: member.peer_urls for member in find_last_member_list(view) or ()}
@@ -58,9 +62,16 @@ def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dic
 def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
     """Return the estimated number of voters, and a warning about hosts that are assumed to be new.
 
-    The last known member list of a running server is used if there is such a list. Otherwise the estimate is the number
-    of absent hosts and of hosts that may be members, limited by the cluster's size, but at least the size of an
-    unfinished bootstrap. Blank hosts count as new, and hosts without data that are to be removed do not count.
+    The first rule that applies decides:
+
+    1. If a running server has a last known member list, count its voters.
+    2. If a host waits in a bootstrap whose settings list no members, as with discovery, count all desired and absent
+       hosts.
+    3. Count the hosts that may be members, and the absent hosts as far as the cluster's configured size allows. The
+       result is at least the size of any unfinished bootstrap.
+
+    Only the last rule warns. It names the hosts without a sign of membership, such as blank hosts, unless they are in
+    etcd_remove_members.
 
     An underestimate is safe, because the servers themselves use the real number from their WALs.
     """
@@ -95,8 +106,9 @@ def count_voters(view: ClusterView) -> tuple[int, list[Message]]:
 def _may_be_member(view: ClusterView, desired: Desired) -> bool:
     """Return whether a host may be a member.
 
-    A host with data may be a member. A host without data is not a member if it is blank, is named in
-    etcd_remove_members, or waits for the first start of another cluster.
+    A host with data may be a member. A host without data may also be a member, unless it is blank, is named in
+    etcd_remove_members, or has bootstrap settings whose members and token yield a cluster ID that no desired host has
+    in its data.
     """
     observed = view.observed[desired.host]
     if observed.data.initialised:

@@ -17,11 +17,17 @@ from .view import ClusterView
 
 
 def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, Member]:
-    """Return the member of each host, matched by the member ID in its data, then by peer URLs, then by name.
+    """Return the member of each host that matches one, by host.
 
-    Only the ID in the data can match one member to two hosts: with a copied disk, if neither host has the member's peer
-    URLs. A member that has never started may have no name. It matches the host that was last configured with its peer
-    URLs.
+    Each rule is applied to all unmatched hosts before the next rule:
+
+    1. The host's data has the member's ID, unless another host is known to have the original of that data.
+    2. The desired peer URLs are the member's peer URLs.
+    3. The desired name is the member's name.
+    4. The member has never started, so it may have no name, and the host was last configured with its peer URLs.
+
+    The later rules skip members that an earlier rule has matched. The first rule can match one member to two hosts:
+    with a copied disk, if the original is unknown.
     """
     matched: dict[str, Member] = {}
     rules: tuple[t.Callable[[Desired, Member], bool], ...] = (
@@ -46,7 +52,9 @@ def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, M
 def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
     """Find the hosts that have a copy of another host's member data.
 
-    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy.
+    Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy. If it
+    is unknown which host has the original, all hosts with that data except the first are refused, even if they are
+    named.
     """
     named, refusals = [], []
     for member in members:
@@ -70,7 +78,11 @@ def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[s
 
 
 def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[str, str]:
-    """Return the current name of each host's member. A host with a copy of a member's data has its desired name."""
+    """Return the current name of each desired host's member: from the member list, its configuration, or as desired.
+
+    A host gets its desired name if it shares its matched member with another host, or if it matches no member and has a
+    copy of a member's data.
+    """
     matched = match_members(view, members)
     ids = [member.id for member in matched.values()]
     copies = {host for host, member in matched.items() if ids.count(member.id) > 1}
@@ -87,8 +99,9 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
 def replace_option(view: ClusterView, desired: Desired) -> str:
     """Return the ``-e etcd_replace_members=...`` option that replaces this host's member.
 
-    The option uses the member's current name if another member has its desired name. It also keeps the names that the
-    user has already given, because otherwise the remedies of two refusals would lead to each other.
+    The option uses the desired name, unless that name is in the member list or is another host's current name. It then
+    uses this host's current name. It also keeps the names that the user has already given, because otherwise the
+    remedies of two refusals would lead to each other.
     """
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)
@@ -106,8 +119,9 @@ def _find_holders(view: ClusterView, member: Member) -> list[Desired]:
 def _find_home(view: ClusterView, member: Member) -> str:
     """Return the host that has the original of a member's data, or an empty string if that is unknown.
 
-    That is the host with the member's peer URLs. Failing that, it is the host whose server is healthy, or the only host
-    that etcd_replace_members does not name.
+    Only hosts whose data has the member's ID count. The original is on the host that is desired at the member's peer
+    URLs. Failing that, and only if several hosts have the data, it is on the first host whose server is healthy, or
+    else on the only host that etcd_replace_members does not name.
     """
     holders = _find_holders(view, member)
     names = {holder.host: view.future_names.get(holder.host, holder.name) for holder in holders}

@@ -20,7 +20,11 @@ from .view import ClusterView
 
 
 def max_learners(environment: t.Mapping[str, str]) -> int:
-    """Return how many learners a server with this environment accepts."""
+    """Return how many learners a server with this environment accepts.
+
+    That is ``ETCD_MAX_LEARNERS``, or else ``ETCD_EXPERIMENTAL_MAX_LEARNERS``. The limit is 1 if neither is set or the
+    value is not a number.
+    """
     value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
     return int(value) if value.isdigit() else 1
 
@@ -28,7 +32,16 @@ def max_learners(environment: t.Mapping[str, str]) -> int:
 def check_learner_limit(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> t.Iterator[Refusal]:
-    """Refuse joins if learners that this run cannot promote have reached etcd's limit, or if the limit is unknown."""
+    """Refuse the joins of learners that etcd's limit of learners may not allow.
+
+    Only learners that this run neither promotes nor removes count as existing. The limit is the lowest limit of the
+    hosts. A host's desired settings apply if its server starts, or restarts before new standbys join; otherwise its
+    running settings apply. There are two refusals:
+
+    * New standbys would raise the number of learners from below two to two or more, and the limit of a remaining voter
+      is unknown.
+    * A learner joins, and at least one learner exists and the existing learners have reached the limit.
+    """
     members = view.members or ()
     promoted = {listed[step.host].id for step in changes.starts if step.promote}
     removed = {step.remove for step in (*changes.early_removals, *changes.hostless_removals, *changes.joins)}
@@ -62,11 +75,14 @@ def check_learner_limit(
 def check_foreign_cluster(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> t.Iterator[Refusal]:
-    """Refuse unconfirmed joins to a cluster whose voters are mostly missing from the inventory.
+    """Refuse unconfirmed joins to a cluster in which more than half of the voters are missing from the inventory.
 
-    A machine may be in this inventory without having left the cluster of another inventory. A join is allowed if
-    etcd_replace_members names the new member, if the inventory manages the cluster's CA, or if the hosts are being
-    adopted, since adopting a part of a cluster is an explicit decision.
+    A machine may be in this inventory without having left the cluster of another inventory. Voters in
+    etcd_remove_members do not count as missing, and each absent host is assumed to have one of the missing voters.
+
+    A join needs no confirmation if it replaces a listed member, if etcd_replace_members names the new member, or if the
+    collection manages the new member's peer CA. Nothing is refused if all listed hosts are unmanaged, since adopting a
+    part of a cluster is an explicit decision.
     """
     members = view.members or ()
     joining = [view.get_desired(step.host) for step in changes.joins if not step.remove]
@@ -90,9 +106,10 @@ def check_foreign_cluster(
 def allow_for_unknown_members(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> tuple[PendingChanges, list[Message]]:
-    """Return the changes with their joins marked if members are missing from the inventory, and a warning for each.
+    """Return the changes, and a warning for each listed member that is not in the inventory and is not removed.
 
-    etcd may reject joins while such a member is down, so marked joins (``Step.strangers``) give up sooner.
+    If there is such a member, all joins are marked with ``Step.strangers``. etcd may reject joins while that member is
+    down, so marked joins give up sooner.
     """
     warnings: list[Message] = []
     for member in _find_unknown_members(view, listed):
@@ -108,7 +125,11 @@ def allow_for_unknown_members(
 
 
 def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
-    """Return the members that are neither on a host of the inventory nor named in etcd_remove_members."""
+    """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members.
+
+    A member belongs to a host if it is in ``listed``, or has the member name of an absent host. etcd_remove_members may
+    give a name or an ID.
+    """
     known = {member.id for member in listed.values()}
     named = {*view.options.remove, *(missing.name for missing in view.absent)}
     return [member for member in view.members or () if member.id not in known and not named & {member.id, member.name}]

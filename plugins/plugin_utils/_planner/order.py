@@ -24,9 +24,10 @@ from .view import ClusterView
 def order_changes(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
 ) -> tuple[list[Turn], list[Message]]:
-    """Return the turns, and refusals if no order keeps the quorum.
+    """Put the pending changes into turns, and return the turns with their warnings and refusals, without duplicates.
 
-    The run waits for unhealthy members at its end, or at its beginning if the other turns need these members.
+    A last turn waits for the unhealthy members. If that order is refused, for example because it would lose the quorum,
+    the waits move to the turn of the starts, and the result of that second order is returned.
     """
     waits = make_wait_steps(view, changes.unhealthy, listed)
     forecast = _choose_time_of_removals(view, listed, changes).with_turn(waits, "until all are healthy")
@@ -115,7 +116,8 @@ def _start_members(
 def _join_members(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
     """Add a turn for each join, and refusals for what etcd would reject.
 
-    With several joins, all members that are replaced are first removed in separate turns.
+    With several joins, all members that are replaced are first removed in separate turns. The step of a host in a split
+    cluster does not decommission the server, because an earlier turn has done so.
     """
     steps = []
     for join in joins:
@@ -151,10 +153,14 @@ def _update_peer_urls(view: ClusterView, forecast: Forecast, steps: t.Sequence[S
 
 
 def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Member, joins: t.Sequence[Step]) -> bool:
-    """Return whether new members depend on the restart of a member.
+    """Return whether a member must restart before the ``joins``. Without joins, the result is false.
 
-    They could not connect to a member that is listed with a loopback address. And a member with a lower limit of
-    learners would silently list fewer learners than its peers.
+    There are two cases:
+
+    * The member gets new peer URLs, and is only listed with addresses that new members could not connect to, such as
+      loopback.
+    * A standby joins, and the running server has a lower limit of learners than desired. It would silently list fewer
+      learners than its peers.
     """
     if not joins:
         return False

@@ -16,7 +16,13 @@ from .view import ClusterView
 def check_tls_transition(
     view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Refuse a change to or from TLS during which some members could not reach their peers."""
+    """Refuse a change to or from TLS during which some members could not reach their peers.
+
+    Only the ``staying`` members count. There are two refusals:
+
+    * A member moves to a TLS peer URL while another running member does not trust peer certificates yet.
+    * A running member stops trusting peer certificates while another member is still listed with a TLS peer URL.
+    """
     with_tls = {desired.host for desired in staying if _has_tls(listed[desired.host].peer_urls)}
     moving = [desired.host for desired in staying if _has_tls(desired.peer_urls) and desired.host not in with_tls]
     processes = {desired.host: view.observed[desired.host].process for desired in staying}
@@ -34,10 +40,10 @@ def check_tls_transition(
 def check_peer_trust(
     view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Refuse restarts after which members would reject each other's certificates.
+    """Yield a refusal for each staying host whose observation lists peers with which TLS would fail after a restart.
 
-    Existing connections survive a replaced certificate, but new connections fail. Unhealthy members do not count: they
-    restart first, and may accept their peers afterwards.
+    Existing connections survive a replaced certificate, but new connections fail. Peers that are unhealthy staying
+    members do not count: they restart first, and may accept the other members afterwards.
     """
     unhealthy = {listed[desired.host].label for desired in staying if not view.is_healthy(desired.host)}
     for desired in staying:

@@ -334,13 +334,13 @@ class HostPlan:
 
 
 def condition(observed: ObservedHost) -> str:
-    """Classify a host by its etcd data and the collection's files, and return one of these words.
+    """Classify a host by its etcd data and the collection's files, and return the first of these words that applies.
 
-    * ``blank``: neither data nor configuration.
-    * ``waiting``: a bootstrap or join has not finished.
+    * ``waiting``: the bootstrap settings of an unfinished bootstrap or join, with or without data.
     * ``formed``: data, with the collection's configuration or the files of an interrupted adoption.
-    * ``lost``: the collection's configuration, but no data.
     * ``unmanaged``: data without the collection's configuration.
+    * ``blank``: neither data nor configuration.
+    * ``lost``: the collection's configuration, but no data.
 
     A data directory without a WAL counts as no data.
     """
@@ -352,7 +352,11 @@ def condition(observed: ObservedHost) -> str:
 
 
 def decommissioned(observed: ObservedHost) -> ObservedHost:
-    """Return the observation that a host would give after it is decommissioned: no server, no data, and free ports."""
+    """Return the observation that a host would give after it is decommissioned.
+
+    The result has no service, files, data, process or fencing, and no listeners on the server's ports. The data paths,
+    the missing mounts and the unit's drop-ins are kept.
+    """
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
     return dataclasses.replace(
         observed,
@@ -475,7 +479,10 @@ def with_name(desired: Desired, name: str) -> Desired:
 
 
 def find_current_name(desired: Desired, observed: ObservedHost, member: Member | None) -> str:
-    """Return the current name of a host's member: from the member list, else its configuration, else as desired."""
+    """Return the current name of a host's member: from the member list, else its configuration, else as desired.
+
+    The configuration only counts if the host's condition is ``formed`` or ``lost``.
+    """
     if member is not None and member.name:
         return member.name
     formed = condition(observed) in ("formed", "lost")
@@ -487,9 +494,11 @@ def kept_names(
 ) -> dict[str, str]:
     """Return the current names, by host, of the members that must not be renamed in this run.
 
-    A name in etcd_remove_members or etcd_replace_members refers to the member that has the name now. If the name passed
-    to another member in the same run, the next run with the same variables would remove that member. So all renames are
-    postponed if one of them involves such a name.
+    The result has every member whose desired name differs, if the old or the new name of any of them is in
+    etcd_remove_members, or is in etcd_replace_members and currently in use. Otherwise, the result is empty.
+
+    A name in these variables refers to the member that has the name now. If the name passed to another member in the
+    same run, the next run with the same variables would remove that member.
 
     :param present: the current name of each host's member.
     :param listed: the names in the member list.

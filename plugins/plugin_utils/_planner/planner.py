@@ -101,6 +101,10 @@ def plan(
 ) -> Plan:
     """Return the plan that carries out ``options.operation`` on one cluster.
 
+    A convergence first resolves a split brain. A convergence and a restore postpone renames that would make a name
+    ambiguous. Every operation checks the names in etcd_replace_members. A restore is a failover if
+    ``options.failover_to`` is set, and otherwise leaves out the standbys.
+
     :param observed: the observation of every desired host.
     :param absent: the hosts that could not be observed.
     :param rename: returns a desired member under another name.
@@ -130,11 +134,14 @@ def plan(
 def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) -> Plan:
     """Plan the changes that bring the observed cluster to its desired state.
 
-    First checks the host names, paths and data, and selects the proxies. With a quorum, the plan changes the members,
-    and ends with a backup after a change of the minor version. Without a quorum, the plan is a bootstrap or a cold
-    start without the standbys.
+    First warns of fencing problems, sets aside unused servers and the servers of other clusters, checks the host names,
+    paths and data, and selects the proxies.
 
-    :raises PlanRefused: a check fails.
+    With a quorum, the plan changes the members, and ends with a backup if the scheduled backups are from another minor
+    version. Without a quorum, the standbys are left out. The plan is then empty if no host remains, a bootstrap if the
+    cluster has not formed, and otherwise a cold start.
+
+    :raises PlanRefused: a check fails, or servers may be healthy although they gave no member list.
     """
     messages = [*earlier_messages, *map(PlanWarning, describe_problems(view.observed, repairs=True))]
     view = ignore_unused_servers(view)

@@ -21,9 +21,10 @@ from .view import ClusterView
 
 
 def check_named_members(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse names in etcd_replace_members that are unknown or also in etcd_remove_members.
+    """Refuse names in etcd_replace_members that are also in etcd_remove_members, or else are unknown.
 
-    Warn if the host of a member that is to be replaced is absent.
+    A name is known if it belongs to a desired or absent host, or to a member of another cluster. Also warn if the host
+    of a member that is to be replaced is absent.
     """
     names = {desired.name for desired in view.desired} | {missing.name for missing in view.absent}
     for missing in view.absent:
@@ -40,7 +41,10 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
 
 
 def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a host that resolves another member's name to itself, because it would connect to its own server."""
+    """Refuse a host that resolves a name in another member's URLs to itself, and would connect to its own server.
+
+    Two hosts with the same IP addresses are on one machine, and are not refused.
+    """
     for desired in view.desired:
         names = {url_host(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
         for other in view.desired:
@@ -51,7 +55,11 @@ def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def check_paths(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files."""
+    """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files.
+
+    An unsafe path is refused if it has no correction, or if it needs a new installation of a release that the
+    collection does not install. The warning needs an explicit ``wal-dir``. Hosts in etcd_remove_members are skipped.
+    """
     for desired in view.desired:
         if desired.name in view.options.remove:
             continue
@@ -68,12 +76,12 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
 
 
 def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
-    """Refuse data that cannot be read, and unmanaged members that are not healthy.
+    """Refuse each host whose data cannot be read, or else whose member is unmanaged and not healthy.
 
     An unmanaged member is accepted if it is stopped, and this cluster lists it.
 
-    :param exempt: the names of members that are to be replaced or removed, whose data may be damaged. Unreadable data
-        only counts as damaged if root has tried to read it and the member is down.
+    :param exempt: the names of members that are to be replaced or removed, which are not checked. Such a member is
+        still refused for unreadable data if it is healthy or was not observed as root, because its data may be intact.
     """
     for desired in view.desired:
         observed = view.observed[desired.host]
@@ -99,8 +107,9 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
 def check_quorum_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
 
-    Such a server must not be restarted as if the quorum were lost. A server whose health is unknown is only refused if
-    all servers run or if it needs a restart, so that servers that are down can be started.
+    Such a server must not be restarted as if the quorum were lost. A healthy server is always refused, with a code for
+    the cause. A server whose health is unknown is only refused if all servers run or if it needs a restart, so that
+    servers that are down can be started. It gets a second refusal if files that it has loaded have changed since.
     """
     all_run = all(view.observed[desired.host].process is not None for desired in view.desired)
     for desired in view.desired:
@@ -129,7 +138,11 @@ def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
 
 
 def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
-    """Return the refusal for an unmanaged member that is not healthy. Its data does not show how it was configured."""
+    """Return the refusal for an unmanaged member that is not healthy. Its data does not show how it was configured.
+
+    If the server may be healthy but could not be queried, the refusal asks for certificates. Otherwise, the refusal
+    says to repair a running server, or to start a stopped server the way it was run before.
+    """
     if observed.local is not None and observed.local.may_be_healthy:
         problem = observed.local.problem.rstrip(".")
         return Refusal.of("members-not-observable/certificates", desired.host, problem=problem)

@@ -61,7 +61,9 @@ class Place:
     def is_down(self) -> bool:
         """Whether the host has a member that is not healthy.
 
-        The member's data may be missing after an earlier reboot.
+        A host has a member if it has data, or the configuration of a member that has finished its bootstrap, because
+        the data may be missing after an earlier reboot. A server does not count as down if a certificate problem has
+        prevented its health check.
         """
         local, files = self.observed.local, self.observed.files
         has_formed = self.observed.data.initialised or (files.environment is not None and files.bootstrap is None)
@@ -137,19 +139,19 @@ class _Machine:
 
     @property
     def rank(self) -> int:
-        """The sort key for the reboot order.
+        """The sort key for the reboot order, from 0 to 3.
 
-        A machine whose member is down comes first, because the other machines would wait for it. Followers come next,
-        then leaders, and then the controller.
+        The controller always has rank 3. Any other machine has rank 0 if one of its members is down, because the other
+        machines would wait for it, or else rank 2 if it has a leader, or else rank 1.
         """
         is_down = any(place.is_down for place in self.places)
         return 3 if self.by_hand else 0 if is_down else 1 + any(place.leads for place in self.places)
 
     @property
     def acting(self) -> tuple[Place, ...]:
-        """The hosts that drain their members, or all hosts if the machine has no member.
+        """The machine's hosts that have a member, or all its hosts if the machine has no member.
 
-        A DNS server may be on a member's machine under another inventory name.
+        These hosts carry out the reboot. A DNS server may be on a member's machine under another inventory name.
         """
         return tuple(place for place in self.places if place.has_member) or self.places
 
@@ -205,8 +207,11 @@ def plan_reboots(places: t.Sequence[Place], selected: t.Collection[str] = (), *,
 def _find_reboot_reason(on_it: t.Sequence[Place], selected: t.Collection[str]) -> str:
     """Return why the machine with these hosts reboots, or an empty string if it does not reboot.
 
-    If ``selected`` is empty, the machine reboots if its system needs a reboot. Otherwise it reboots if ``selected`` has
-    ``all``, or the name of one of its hosts or members. A machine whose member another run has drained always reboots.
+    A machine whose member another run has drained always reboots. For other machines, ``selected`` decides. If it is
+    empty, the machine reboots if its system needs a reboot. Otherwise, the machine reboots if ``selected`` has ``all``,
+    or the name of one of its hosts or members.
+
+    The text lists the system's own reasons for a reboot, and only says "is selected" if there are none.
     """
     reasons = list(on_it[0].observed.system.reboot)
     if any(place.observed.service.away and place.observed.process is None for place in on_it):
@@ -222,11 +227,14 @@ def _check_group(
 ) -> PlanRefused | None:
     """Return the exception that says why a group's machines cannot reboot in this order, or ``None`` if they can.
 
-    The reasons are: a machine runs an etcd server outside this run, the hosts are in several clusters, the quorum would
-    be in danger, or the controller is drained or is the only machine to reboot.
+    The reasons are:
 
-    :param with_tasks: whether the user has tasks for each machine. The quorum check then includes the controller, and
-        the controller may be the only machine.
+    * A machine other than the controller runs an etcd server outside this run, and downtime is not allowed.
+    * The group is a cluster, and its hosts are in several clusters or its quorum would be in danger. The controller's
+      reboot only counts with ``with_tasks``, or if the controller is the only machine of its groups to reboot.
+    * The controller is to reboot and is drained, or is the only machine of its groups to reboot without ``with_tasks``.
+
+    :param with_tasks: whether the user has tasks for each machine.
     """
     refusals = Refusals(headline=f"{group.title}: nothing was changed")
     machines = [machine for machine in order if group in machine.groups]
@@ -252,9 +260,10 @@ def _check_group(
 
 
 def _choose_manual_command(controller: _Machine, places: t.Sequence[Place]) -> str:
-    """Return the command with which the user reboots the controller.
+    """Return the command with which the user reboots the controller: usually ``controller.by_hand``.
 
-    In a cluster of two members, the quorum gate never passes, so the command is a plain ``reboot``.
+    If any cluster on the controller has exactly two members, the command is a plain ``reboot``, because the quorum gate
+    never passes in such a cluster.
     """
     for group in controller.groups:
         members = _list_members(place for place in places if group in place.groups)
@@ -277,9 +286,19 @@ def _refuse_shared_machine(machine: _Machine, group: Group, refusals: Refusals) 
 
 
 def _refuse_members(group: Group, machines: t.Sequence[_Machine], own: t.Sequence[Place], refusals: Refusals) -> None:
-    """Add refusals for reboots that would endanger the cluster's quorum, or if the hosts are in several clusters.
+    """Add refusals for the reboots of ``machines``, in this order, that would endanger the cluster's quorum.
+
+    Without machines, nothing is refused. Otherwise, the first rule that applies decides:
+
+    1. If the hosts are in several clusters, add only that refusal.
+    2. If no member list is known, refuse only if several hosts have data, all of them are down, and downtime is not
+       allowed.
+    3. Refuse each member that does not pass the quorum gate while all members on its machine are down. Unless downtime
+       is allowed, the gate requires all other voters to be healthy. A member counts as healthy after its reboot.
 
     Members on hosts that were not observed count as healthy here. The module checks them just before each reboot.
+
+    :param own: all hosts of the group.
     """
     clusters: dict[str, dict[str, str]] = {}
     for place in own:
@@ -325,7 +344,11 @@ def _list_members(own: t.Iterable[Place]) -> tuple[Member, ...]:
 def _make_reboot_step(
     place: Place, machine: _Machine, turns: t.Mapping[_Machine, int], places: t.Sequence[Place]
 ) -> Reboot:
-    """Return a host's part of a reboot: its turn, the hosts to wait for, and the possible new leaders."""
+    """Return a host's part of a reboot: its turn, the hosts to wait for, and the possible new leaders.
+
+    The host waits for the machines in earlier turns that share a group with its machine. Leadership may go to any other
+    member of its cluster that does not reboot in a later turn. The controller's part is marked with ``stays``.
+    """
     turn = turns[machine]
     before = [other for other in turns if other.groups & machine.groups and turns[other] < turn]
     later = {other.observed.data.member_id for each, number in turns.items() if number > turn for other in each.places}
@@ -351,7 +374,11 @@ def _format_group_plan(
     selected: t.Collection[str],
     controller: _Machine | None,
 ) -> str:
-    """Format the reboot plan of one group for the terminal."""
+    """Format the reboot plan of one group for the terminal.
+
+    A title says how many of the group's machines reboot, including the controller. Each machine with a turn has a line
+    with its hosts and its reason. A note names the machines that should reboot, but are refused by another cluster.
+    """
     own = [machine for machine in machines if group in machine.groups]
     going = sorted((machine for machine in own if machine in turns), key=lambda machine: turns[machine])
     number = len({*going, *(machine for machine in own if machine is controller)})

@@ -122,7 +122,7 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
 def _check_kept_members(
     view: ClusterView, removed: t.Sequence[Member], leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Refuse to remove a member whose host is to remain a member."""
+    """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay."""
     names = {desired.host: desired.name for desired in (*view.desired, *leaving)}
     names.update(view.future_names)
     for desired in view.desired:

@@ -40,9 +40,11 @@ def restart_healthy_members(
 ) -> Forecast:
     """Add a turn for each healthy member among the restarts: learners first, and the leader last.
 
-    A restart that would lose the quorum adds a refusal instead, unless downtime is allowed. Leadership is only
-    transferred to members that neither restart nor leave afterwards. A member only moves to a peer URL once the
-    previous owner of that URL has moved.
+    That order gives way if a member moves to a peer URL that another member still has: members whose desired URLs are
+    free go first. A restart that would lose the quorum adds a refusal instead of a turn, unless downtime is allowed.
+    Leadership is only transferred to voters that are up, and neither restart nor leave afterwards.
+
+    :param leaving_ids: the IDs of the members that a later turn removes.
     """
     leader_id = view.leader_id()
     healthy = [(desired, member) for desired, member in restarts if view.is_healthy(desired.host)]
@@ -102,7 +104,11 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a healthy member restarts: an adoption, an upgrade, a downgrade or different settings."""
+    """Return why a healthy member restarts: an adoption, or else an upgrade, a downgrade or different settings.
+
+    A member is adopted if it is unmanaged, or if a supervisor such as Docker runs its server. The phrase names that
+    supervisor.
+    """
     is_adopted = condition(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
         return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"

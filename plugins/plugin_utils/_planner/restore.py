@@ -36,8 +36,9 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     The restored cluster has new IDs and a higher revision. Proxies and the hosts in etcd_remove_members are left out.
     So are absent hosts: their data belongs to the old cluster, with which the new cluster shares no IDs.
 
-    :param is_first_failover: whether the members have been standbys until now.
-    :raises PlanRefused: there is no suitable snapshot, or data would be lost without the user's consent.
+    :param is_first_failover: whether the members have been standbys until now, which affects the new cluster ID.
+    :raises PlanRefused: no snapshot was found, data would be lost without the user's consent, or the desired release
+        cannot read the snapshot.
     :raises InvalidInput: no member would be left.
     """
     raise_if_refused(view, check_source(view))
@@ -70,7 +71,11 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
 
 
 def check_source(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a restore for which no snapshot was found."""
+    """Refuse a restore for which no source was found.
+
+    The refusal lists the clusters with backups if the source's text names any. Otherwise, its code depends on whether
+    any host still has data.
+    """
     source = view.options.source
     if source.kind:
         return
@@ -86,7 +91,12 @@ def check_source(view: ClusterView) -> t.Iterator[Refusal]:
 def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
     """Return the step in which the source's host, or else the first host, makes the snapshot available.
 
-    :param destination: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to the controller.
+    The options have the source's kind, its path on the host and its point in time, if any. For a WAL archive or restic,
+    they also have the cluster's identity. A WAL archive without a point in time gets ``complete`` if it reaches the
+    present.
+
+    :param destination: further options: ``keep`` if the host keeps the file, and ``copy_to`` if the file is copied to
+        the controller.
     """
     source = view.options.source
     place_options = {"file": "snapshot", "data": "backups", "moment": "backups"}
@@ -104,10 +114,16 @@ def make_provide_step(view: ClusterView, **destination: t.Any) -> Step:
 
 
 def _prepare_data(view: ClusterView, token: str, revision_bump: int) -> t.Iterator[Turn]:
-    """Yield the turns that read the snapshot, test it, and make each member's new data from it.
+    """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
-    The snapshot stays on its host, and only passes through the controller for other hosts. In check mode, only the host
-    that tests the snapshot needs it.
+    The first turn is left out if the snapshot is on the controller, or is a file on the only host that needs it. The
+    snapshot stays on its host, and only passes through the controller for other hosts.
+
+    One host also tests the snapshot: the host that has read it, if that host is a member, or else the first host. In
+    check mode, only that host needs the snapshot.
+
+    :param token: the cluster token, which determines the new IDs.
+    :param revision_bump: by how much the revision is raised.
     """
     source = view.options.source
     hosts = [desired.host for desired in view.desired]
@@ -174,7 +190,11 @@ def _compute_revision_bump(view: ClusterView) -> int:
 
 
 def _find_preceding_id(view: ClusterView) -> str:
-    """Return the latest known cluster ID, which the ID of the restored cluster has to follow."""
+    """Return the latest known cluster ID, which the ID of the restored cluster has to follow.
+
+    Without data centers, that is the numerically greatest of the source's IDs and the current and previous IDs on the
+    hosts. With data centers, ``find_latest_id`` decides, which ignores the IDs of unrelated clusters.
+    """
     restored_ids = view.options.source.former_ids
     if view.options.datacenter:
         return find_latest_id(view.observed.values(), restored_ids)
@@ -185,9 +205,12 @@ def _find_preceding_id(view: ClusterView) -> str:
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
     """Yield the refusals and warnings about data that a restore would lose.
 
-    The risks from ``_find_risks`` are refusals, but only warnings in check mode or with etcd_allow_data_loss. A restore
-    from a member's data is always refused while a voter is healthy. Absent hosts cause warnings that they are left out,
-    and that they may have a later backup.
+    A restore from a member's data is always refused while a voter is healthy. Replacing a running cluster or possibly
+    newer data, and a restore without a majority of the hosts, are refused too, but are only warnings in check mode or
+    with etcd_allow_data_loss.
+
+    Absent hosts cause a warning that they are left out. If the source is a snapshot or a WAL archive on a host, another
+    warning says that they may have a later backup.
     """
     if view.options.source.kind == "data" and view.healthy_voters():
         yield Refusal.of("quorum-present", view.options.cluster)
@@ -210,10 +233,11 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
 
 
 def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
-    """Yield the refusals that etcd_allow_data_loss overrides.
+    """Yield up to two refusals that etcd_allow_data_loss overrides.
 
-    A snapshot would replace the data of a running cluster, or data on the disks that may be newer. Or a majority of the
-    hosts is absent.
+    The first does not apply if the source is a member's data. It says that the restore would replace the data of a
+    running cluster if a voter is healthy, or else names the hosts whose data may be newer. The second says that a
+    majority of the hosts is absent.
     """
     if view.options.source.kind != "data":
         newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
@@ -227,7 +251,11 @@ def _find_risks(view: ClusterView) -> t.Iterator[Refusal]:
 
 
 def _refuse_lost_revisions(view: ClusterView) -> Refusal:
-    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost."""
+    """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost.
+
+    The number is only given if the source's revision is known and not above the cluster's revision. The refusal has a
+    different code if the source is from another cluster, or else if the cluster was restored after the source's time.
+    """
     source, voters = view.options.source, view.healthy_voters()
     revision = max(status.revision for _desired, status in voters)
     is_known = 0 < source.revision <= revision
@@ -242,7 +270,11 @@ def _refuse_lost_revisions(view: ClusterView) -> Refusal:
 
 
 def _may_have_newer_data(observed: ObservedHost) -> bool:
-    """Return whether a host has data. Data of an interrupted restore that no server has used does not count."""
+    """Return whether a host has data that may contain writes.
+
+    The data of an unused server that a package has started does not count. Nor does restored data that has never
+    served: its host has no configuration yet, or the data is still in term 1.
+    """
     # The first leader begins the second term.
     is_unchanged = observed.files.environment is None or observed.data.last_term == 1
     never_started = observed.data.restored > 0 and is_unchanged
@@ -250,7 +282,10 @@ def _may_have_newer_data(observed: ObservedHost) -> bool:
 
 
 def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
-    """Refuse a snapshot that the desired release cannot read."""
+    """Refuse each host whose desired minor version is 3.6 or later, but older than the snapshot's minor version.
+
+    Such a release cannot read the snapshot. Nothing is refused if the snapshot's version is unknown.
+    """
     version = Version.parse_or_none(view.options.source.version)
     for desired in view.desired:
         wanted = Version.parse(desired.version)

@@ -28,8 +28,8 @@ from .view import ClusterView
 def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
     """Yield the refusals, warnings and notes for a step that starts a server.
 
-    The checks cover mounts, files of other tools, SELinux, drop-ins, the installed version, the quota, and listen
-    addresses.
+    The checks cover mounts, files of other tools, SELinux and fapolicyd, drop-ins, the installed version, the quota,
+    unsafe paths that the step corrects, and listen addresses.
 
     :param is_essential: whether the plan fails without this server. If not, a port or address that is unavailable is
         only a warning.
@@ -47,7 +47,7 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
 
 
 def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse to put new data below a mount point whose file system is not mounted.
+    """Refuse a new member's first start, or a restore, below a mount point whose file system is not mounted.
 
     The mount would hide the new data, and the new data may take the place of data on that file system.
     """
@@ -73,7 +73,10 @@ def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Refu
 
 
 def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse a binary that the role does not install if its version is not the desired version."""
+    """Refuse a binary that the role does not install if its version is known and is not the desired version.
+
+    The version is that of the installed binary, or else of the distribution's package.
+    """
     installed = next((release.version for release in observed.releases if release.path == desired.release), "")
     if not desired.managed_release and (installed or observed.package) not in ("", desired.version):
         program = f"{desired.release}/etcd on" if installed else "the etcd package for"
@@ -87,9 +90,12 @@ def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iter
 
 
 def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
-    """Refuse a quota that is too small for the database, because one full member stops all writes.
+    """Refuse a desired quota that is too small for the host's database, because one full member stops all writes.
 
-    A member that is full already may keep its quota.
+    A host without a database is checked against the largest database of the cluster or of the restore's source.
+
+    Nothing is refused if the current quota is too small as well, so that a member that is full already may keep its
+    quota. For a host without a database, the current quota of any host with a database counts.
     """
     sizes = {host: observed.db_size for host, observed in view.observed.items() if observed.db_size}
     largest = max([view.options.source.size, *sizes.values()])
@@ -110,7 +116,10 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
 
 
 def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[Message]:
-    """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction."""
+    """Warn of each unsafe path that the step corrects, unless the text of the step shows the correction.
+
+    The text shows the step's changes, except for a new member's first start. A restore step gets no warnings.
+    """
     for change in map(make_correction, observed.unsafe_paths):
         if step.action != RESTORE and change.after and (step.starts_new_member or change not in step.changes):
             yield PlanWarning(f"{step.host}: {change}")
@@ -139,10 +148,11 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Ref
 
 
 def _name_user_settings(host_or_port: str, desired: Desired) -> str:
-    """Return a phrase that names the ``etcd_settings`` which listen on an address or port.
+    """Return a phrase that names the ``etcd_settings`` which listen on an address or port, or an empty string.
 
-    The phrase is empty if role variables have set the address or port. These variables set one address for both clients
-    and peers, and one port for each.
+    The phrase is empty if no setting listens there, or if the value presumably comes from role variables. That is
+    assumed for a port in ``listen-client-urls`` or ``listen-peer-urls``, and for an address in both, because the
+    variables set one address for both clients and peers, and one port for each.
     """
     names = settings_listening_on(host_or_port, desired.environment)
     own = {"listen-client-urls", "listen-peer-urls"} & {*names}

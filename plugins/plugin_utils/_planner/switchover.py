@@ -26,9 +26,10 @@ from .view import ClusterView
 
 
 def draft_switchover(view: ClusterView) -> Draft:
-    """Draft a rolling restart of the standbys with their new settings, and then one step that moves all votes.
+    """Draft a rolling restart of the standbys that need new settings, and then one step that moves all votes.
 
-    The draft has no turns if the data center already has all votes.
+    That step runs on the leader's host if it is known. If the checks pass and the data center's members are already the
+    only voters, the draft has no turns. Refusals of the restarts are in the draft's messages.
 
     :raises PlanRefused: the cluster has no quorum, the standby data center is not ready, or a member runs a release
         that may not start again after a member removal.
@@ -65,7 +66,13 @@ def draft_switchover(view: ClusterView) -> Draft:
 def _check_readiness(
     view: ClusterView, coming: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> t.Iterator[Refusal]:
-    """Refuse a switchover to a data center that is not complete, healthy and up to date."""
+    """Yield one refusal with all reasons why the data center is not ready for a switchover, if there are any.
+
+    The reasons are: a host of that data center is absent, a ``coming`` host is not a member, or the members are not
+    healthy and up to date according to ``switchover_obstacles``.
+
+    :param coming: the desired members that become the voters.
+    """
     datacenter = view.options.switchover_to
     # With authentication, a learner does not report its ID, and it only answers at an address that is not listed.
     answers = [

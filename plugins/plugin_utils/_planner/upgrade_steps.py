@@ -66,12 +66,17 @@ def plan_steps(
 ) -> Plan:
     """Return the plan for the first step of an upgrade, with forecasts of the later steps in ``Plan.later``.
 
-    In an upgrade over several steps, each step that upgrades members begins with a backup, and the plan's title lists
-    the versions. If the run has already changed the cluster (``options.again``), the later steps are checked but not
-    returned.
+    With a single step, the result is an ordinary plan. If the run has already changed the cluster (``options.again``)
+    and that plan upgrades members, it is the last step of an upgrade, and gets a backup and a title.
 
-    :param steps: the desired members at each step. With a single step, the result is an ordinary plan.
+    With several steps, each step that upgrades members begins with a backup, and the plan's title lists the versions.
+    Later steps are planned as if the earlier steps had succeeded, without removals, replacements or absent hosts. All
+    steps but the last keep only the turns that change servers. With ``options.again``, the later steps are checked but
+    not returned.
+
+    :param steps: the desired members at each step.
     :raises PlanRefused: any of the steps is refused, or there are several steps and a listed member cannot be upgraded.
+        The exception has the refusals of all steps that were planned.
     """
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
@@ -148,7 +153,12 @@ def _changes_servers(turn: Turn) -> bool:
 def _prepend_backup(
     step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
 ) -> Plan:
-    """Return the plan with a backup as its new first turn, if it upgrades members and the cluster has a quorum."""
+    """Return the plan with a backup as its new first turn, if a server gets a newer version and there is a quorum.
+
+    Otherwise, the plan is unchanged.
+
+    :raises PlanRefused: the backup is refused, for example because no voter can write a snapshot.
+    """
     versions = [(observed[desired.host].version, Version.parse(desired.version)) for desired in desired_hosts]
     is_upgrade = any(before is not None and before < after for before, after in versions)
     if not is_upgrade or not listed_members(observed.values(), with_quorum=True):

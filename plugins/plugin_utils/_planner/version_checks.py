@@ -44,7 +44,10 @@ def find_agreed_versions(view: ClusterView) -> AgreedVersions:
 
 
 def find_cluster_version(view: ClusterView) -> Version | None:
-    """Return the cluster version. etcd reports 3.0 until all members have started; then the oldest member counts."""
+    """Return the highest cluster version that healthy members report, or ``None`` if no member reports a version.
+
+    etcd reports 3.0 until all members have started. In that case, return the oldest version that a healthy server runs.
+    """
     cluster = find_agreed_versions(view).cluster
     if cluster is None or cluster[:2] > UNDECIDED_CLUSTER_VERSION:
         return cluster
@@ -90,7 +93,12 @@ def check_version_changes(
 
 
 def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Refusal]:
-    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log."""
+    """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log.
+
+    A ``joining`` host is refused unless its minor version is the cluster's version or the next one. Otherwise, it is
+    refused if it desires ``MINOR_WITHOUT_V2_REQUESTS`` or later while a host that is not joining has an older version.
+    Nothing is refused if the cluster version is unknown.
+    """
     cluster = find_cluster_version(view)
     if cluster is None:
         return
@@ -124,9 +132,9 @@ def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
 def _find_obstacle(
     view: ClusterView, desired: Desired, before: Version, path: VersionPath, *, has_quorum: bool
 ) -> VersionPath | None:
-    """Return a refused path for a version change that etcd itself allows, or ``None`` if nothing prevents the change.
+    """Return a refused path for the first obstacle to a version change that etcd itself allows, or ``None``.
 
-    The obstacles are:
+    The obstacles are, in this order:
 
     * authentication is enabled, and the change is between 3.4 and a later version
     * the v2 API is enabled, and the new version no longer has it

@@ -74,8 +74,14 @@ def version_path(
 ) -> VersionPath:
     """Return what a server with this data needs to go directly from ``before`` to ``after``, or a refusal code.
 
-    A change within a minor version needs nothing. An upgrade is refused if it skips a minor version, if ``before`` is
-    older than the floor of the new version, or because of v2 data. For downgrades, see ``_find_downgrade_path``.
+    The first rule that applies decides:
+
+    1. A change within a minor version needs nothing.
+    2. A change of the major version, and an upgrade that skips a minor version, are refused.
+    3. A downgrade needs nothing if it reverts an unfinished upgrade. Otherwise, it must be allowed or have begun, and
+       may be refused (see ``_find_downgrade_path``).
+    4. An upgrade is refused if ``before`` is older than the oldest release from which the new version can be reached.
+    5. Any other upgrade may need a raft snapshot, or is refused because of v2 data (see ``_find_upgrade_path``).
     """
     if before[:2] == after[:2]:
         return VersionPath()
@@ -94,9 +100,12 @@ def _find_downgrade_path(
 ) -> VersionPath:
     """Return what a downgrade to an older minor version requires, or the code of its refusal.
 
-    Reverting an unfinished upgrade needs nothing. Any other downgrade is refused if it skips a minor version, if its
-    target is too old, if the cluster version is unknown, or if it is neither allowed nor has begun. From 3.6 on, the
-    cluster's downgrade must be enabled first.
+    If no downgrade to that version has begun and the cluster version is not newer than ``after``, an unfinished upgrade
+    is reverted, which needs nothing.
+
+    Any other downgrade is refused for the first of these reasons: it skips a minor version, its target is too old, the
+    cluster version is unknown, or it is neither allowed nor has begun. If it is accepted and ``before`` is 3.6 or
+    later, the cluster's downgrade must be enabled first.
     """
     begun = agreed.target is not None and agreed.target[:2] == after[:2]
     if not begun and agreed.cluster is not None and agreed.cluster[:2] <= after[:2]:
@@ -117,6 +126,9 @@ def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
 
     An upgrade to a version before 3.6 needs nothing. Other upgrades are refused if the WAL was not checked, and an
     upgrade to 3.6 also if the data has v2 keys or v2 writes.
+
+    The snapshot must cover the WAL entry at ``data.promotion_index``. It must also cover the last v2 request if the new
+    version is later than 3.6, or if the WAL has v2 reads. The index 0 means that no snapshot is needed.
     """
     if after[:2] < MINOR_WITHOUT_V2_KEYS:
         return VersionPath()
@@ -129,7 +141,10 @@ def _find_upgrade_path(after: Version, data: ObservedData) -> VersionPath:
 
 
 def hosts_that_fail_after_removal(observed: t.Mapping[str, ObservedHost]) -> list[str]:
-    """Return the hosts whose release of etcd may not start again after the removal of a promoted member."""
+    """Return the hosts with an etcd release from 3.6.0 up to, but not including, ``MIN_VERSION_FOR_REMOVAL``.
+
+    These releases may not start again after the removal of a promoted member.
+    """
     versions = {host: observation.version for host, observation in observed.items()}
     return [
         host for host, version in versions.items() if version and Version(3, 6, 0) <= version < MIN_VERSION_FOR_REMOVAL

@@ -94,6 +94,7 @@ def _interpolate(at: float, places: t.Iterable[float], values: t.Iterable[float]
     """Interpolate linearly between the points (``places``, ``values``), and return the value for ``at``.
 
     The places ascend, and the line starts at (0, 0). If the next point is infinite, return the previous point's value.
+    Return 0 if ``at`` is beyond the last place.
     """
     former, lower = 0.0, 0.0
     for place, value in zip(places, values):
@@ -237,8 +238,8 @@ def _check_disk(server: Server) -> str:
 def _check_write_latency(server: Server, writes: str, series: str, limit: float) -> str:
     """Describe the latency in the histogram ``series`` if it exceeds the limit, or else return an empty string.
 
-    The writes during the measurement are used. If there were few, and the server started within the last day, all
-    writes since its start are used too.
+    The writes during the measurement are checked first. If they are within the limit but few, all writes since the
+    server's start are checked, provided that there are enough of them and the server started within the last day.
 
     :param writes: what the message calls these writes.
     :param limit: the acceptable 99th percentile in seconds. It is raised for a server that waits for a CPU.
@@ -286,9 +287,11 @@ def _check_leader_changes(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``member-lags`` for each voter that is far behind what the leader had committed at least a second earlier.
+    """Yield ``member-lags`` for each voter that lacks more than ``MAX_LAG_ENTRIES`` of the leader's earlier commits.
 
-    Comparing with the leader's earlier state avoids false findings in a busy cluster.
+    The voter's applied index is compared with the leader's first sample, which must be at least a second older after a
+    correction for the clocks. That avoids false findings in a busy cluster. Voters that have applied nothing since
+    their start, or whose clock the leader has not measured, are skipped. Nothing is yielded without a leader.
     """
     leader = next((server for server in servers if server.value("etcd_server_is_leader")), None)
     if leader is None:
@@ -312,7 +315,8 @@ def _check_lag(servers: t.Sequence[Server]) -> _Evidence:
 def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``clock-differs`` for each member whose clock is too far from the median clock.
 
-    The offsets are taken from the member that has measured the most peers.
+    The offsets are taken from the member that has measured the most peers. The difference must exceed
+    ``MAX_CLOCK_DIFFERENCE_SECONDS`` plus the uncertainty of the measurement, which is half of the round trips.
     """
     viewer = max(servers, key=lambda server: len(server.performance.peers))
     names = {server.id: server.name for server in servers}
@@ -330,7 +334,11 @@ def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
 
 
 def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately."""
+    """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately.
+
+    Auto-compaction must be off on all servers. The server that has run longest must have more than
+    ``MAX_HISTORY_REVISIONS`` revisions since its last compaction, and have compacted long ago or never.
+    """
     if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
         return
     server = max(servers, key=lambda candidate: candidate.age)

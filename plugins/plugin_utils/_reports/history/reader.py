@@ -14,7 +14,9 @@ Log = t.Mapping[str, t.Any]
 def choose_readers(logs: t.Mapping[str, Log]) -> dict[str, str]:
     """Map each host to the host whose WAL is read for its cluster.
 
-    That is the host whose WAL covers most of the requested period, among the members that were not lagging.
+    That is the host whose WAL covers most of the requested period, among the members that were not lagging. Hosts are
+    in one cluster if they have the same cluster name and share a cluster ID. A host without IDs belongs to the first
+    cluster with its cluster name.
 
     :param logs: the extent of each host's WAL, as ``history_info`` returns it.
     """
@@ -30,15 +32,19 @@ def choose_readers(logs: t.Mapping[str, Log]) -> dict[str, str]:
 
 
 def _is_same_cluster(one: Log, other: Log) -> bool:
-    """Return whether two hosts belong to the same cluster.
+    """Return whether two hosts have the same cluster name and, if both have cluster IDs, share an ID.
 
-    Two clusters can have the same name, so the hosts must also share a cluster ID if both have IDs.
+    The name is not enough, because two clusters can have the same name.
     """
     comparable = one["ids"] and other["ids"]
     return bool(one["cluster"] == other["cluster"] and not (comparable and set(one["ids"]).isdisjoint(other["ids"])))
 
 
 def _best_reader(hosts: t.Sequence[str], logs: t.Mapping[str, Log]) -> str:
-    """Return the host whose WAL covers the most seconds, among the hosts whose members were not lagging."""
+    """Return the host whose WAL covers the most seconds, among the hosts whose members were not lagging.
+
+    A member was lagging if its position at the end of the period (``reached``) is lower than the position that any of
+    the hosts had ten seconds earlier (``before``).
+    """
     newest = max(logs[host]["before"] for host in hosts)
     return max((host for host in hosts if logs[host]["reached"] >= newest), key=lambda host: logs[host]["seconds"])

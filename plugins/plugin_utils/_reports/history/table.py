@@ -27,8 +27,9 @@ def with_median_times(
 ) -> t.Iterator[dict[str, t.Any]]:
     """Yield each change with its ``time`` set to the median of the times at which the members recorded it.
 
-    The median is used because a member that was down receives the changes late. ``first`` is set to the earliest time.
-    A change without any exact time is yielded unchanged.
+    The median is used because a member that was down receives the changes late. The change's own time only counts if it
+    is exact. ``first`` is set to the earliest time, and ``exact`` to true. A change without any usable time is yielded
+    unchanged.
 
     :param others: for each other member, the time at which its WAL had each change, or ``None``.
     """
@@ -106,7 +107,11 @@ def _row(change: Data, zone: dt.tzinfo | None, several_days: bool, *, values: bo
 
 
 def _keys_text(change: Data) -> str:
-    """Describe what a change did to its key, or to how many keys below which prefix."""
+    """Describe what a change did to its key, or to how many keys below which prefix.
+
+    A single key is named, with its size if it was written. Keys that were deleted because their lease ended are
+    described as such. Long names are shortened.
+    """
     first, count = change["key_changes"][0], change["count"]
     if count > 1:
         actions = {key["action"] for key in change["key_changes"]}

@@ -62,8 +62,9 @@ class Attempt:
 def remedies(alerts: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[Remedy, ...]:
     """Return the remedies for the alerts of an Alertmanager notification. Unknown and resolved alerts are ignored.
 
-    There is one remedy for each cluster and playbook. If an alert of a cluster needs an operator, that cluster only
-    gets manual remedies.
+    An alert is identified by its labels ``alertname`` and ``alarm_type``, and belongs to the cluster in its label
+    ``cluster``. There is one remedy for each cluster and playbook. If an alert of a cluster needs an operator, that
+    cluster only gets manual remedies.
     """
     names_by_cluster: dict[str, set[str]] = {}
     for alert in alerts:
@@ -114,8 +115,8 @@ def objection(remedy: Remedy, attempts: t.Iterable[Attempt], now: float) -> str:
 def needs_operator(shown: t.Mapping[str, t.Any]) -> tuple[str, str]:
     """Return why a cluster's status needs an operator and which playbook to start with, or two empty strings.
 
-    An operator is needed if the cluster has no quorum or may be split. The status is checked because alerts may arrive
-    late.
+    An operator is needed if the hosts are or may be in several clusters, or else if the status does not confirm a
+    quorum, which includes an empty status. The status is checked because alerts may arrive late.
     """
     if shown.get("parts") or shown.get("unidentified"):
         return MIXED, MANUAL["etcdClustersMixed"]
@@ -130,7 +131,11 @@ def _matching_attempts(remedy: Remedy, attempts: t.Iterable[Attempt]) -> t.Itera
 
 
 def failure(outcome: t.Mapping[str, t.Any]) -> str:
-    """Describe why a run failed, given the content of its outcome file, or return an empty string if it succeeded."""
+    """Describe why a run failed, given the content of its outcome file, or return an empty string if it succeeded.
+
+    The text has a headline, and a line for each refusal, host error and unreachable host. A run without an outcome
+    counts as killed.
+    """
     if outcome.get("outcome") in SUCCESS:
         return ""
     reasons = [f"{each['reason']} [{each['code']}]. {each['remedy']}" for each in outcome.get("refusals", ())]

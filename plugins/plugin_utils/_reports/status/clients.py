@@ -17,7 +17,9 @@ def summarize_clients(
 ) -> str:
     """Name the connected clients with their total number of connections, and the hosts whose clients are unknown.
 
-    The result is an empty string if the clients of no server are known.
+    The clients are unknown for the ``absent`` hosts, and for running servers whose connections were not observed. The
+    result is an empty string if the clients of no server are known, and says "none connected" if the known servers have
+    no clients.
     """
     known = [each.clients for each in observed.values() if each.clients is not None]
     if not known:

@@ -24,9 +24,10 @@ _QUOTA_WARNING_PERCENT = 80  # percent of the quota
 
 
 def table(status: ClusterStatus, now: float = 0.0) -> str:
-    """Format a cluster's status as a title, a table of members, and notes. Split clusters get a table each.
+    """Format a cluster's status as a title, a table of members, and notes.
 
-    Times in the table are in UTC.
+    If the hosts are in several clusters (``status.parts``), a warning comes first, and each cluster gets its own title,
+    table and notes. So do the hosts whose cluster is unknown. Times in the table are in UTC.
 
     :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates.
     """
@@ -88,7 +89,12 @@ def _parts_text(status: ClusterStatus) -> str:
 def _title(status: ClusterStatus) -> str:
     """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members.
 
-    The headline also names the hosts for which it is unknown whether they are in this cluster.
+    The count "N of M healthy" leaves out standbys and unobserved learners, which are summarized separately. With a
+    quorum, M counts the rows with a member ID, and otherwise all rows except proxies. The count says "known to be
+    healthy" if the state of a member is unknown. The quorum is only mentioned if it is lost or unknown.
+
+    The headline also names the hosts for which it is unknown whether they are in this cluster. If the cluster has an
+    ID, they do not count as healthy.
     """
     elsewhere = status.unidentified if status.id else ()  # these hosts may be in another cluster
     waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
@@ -117,9 +123,10 @@ def _title(status: ClusterStatus) -> str:
 
 
 def _standby_summary(rows: t.Sequence[Row]) -> str:
-    """Summarize the standby members: how many are healthy, and how far they are behind the leader.
+    """Summarize the standby members: their data center, how many are healthy, and the greatest lag of a healthy member.
 
-    Learners that run but do not respond have no leader, and are reported as cut off.
+    If no row is healthy but a learner runs, the standbys have no leader, and are reported as cut off. Without a known
+    lag, the text otherwise says that the lag is not known.
 
     If no row is known to be a standby member, only name the rows as unobserved members without a vote.
     """
@@ -140,10 +147,14 @@ def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
 
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
-    """Yield the lines about backups: failures, the newest snapshot, the repository and the restorable periods.
+    """Yield the lines about a cluster's backups.
 
-    Damaged backups and hosts whose backups are unknown get a line too. Without a snapshot, a line says that there is
-    none or that this is unknown, except for a cluster that has neither a schedule nor a quorum.
+    Failed backups, snapshots that were not stored in the repository, hosts whose backups are unknown, and damaged
+    backups come first. If there is a snapshot, lines follow for the newest snapshot, the repository, and each period
+    that point-in-time recovery covers.
+
+    Without a snapshot, one line says the first of these that applies: the backup is not known, a scheduled backup has
+    not run yet, or a cluster with a quorum has no backup. Otherwise, there is no such line.
     """
     if status.backup_failed:
         where = ", ".join(status.backup_failed)
@@ -183,7 +194,11 @@ def _never_stored(status: ClusterStatus) -> str:
 
 
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:
-    """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting."""
+    """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting.
+
+    A database is worth defragmenting if it has at least ``MIN_SIZE_BYTES``, of which at least ``MIN_FREE_PERCENT`` is
+    free.
+    """
     space = status.fullest
     is_loose = space is not None and space.size >= MIN_SIZE_BYTES and 100 * status.free >= MIN_FREE_PERCENT * space.size
     if space is not None and (space.percent >= _QUOTA_WARNING_PERCENT or is_loose):

@@ -63,7 +63,7 @@
 
     - name: Install PostgreSQL, and Debian's Patroni for its unit and its libraries
       ansible.builtin.apt:
-        name: [patroni, postgresql, python3-packaging, python3-venv]
+        name: [patroni, postgresql, python3-etcd, python3-packaging, python3-venv]
         install_recommends: false
         update_cache: true
 

@@ -143,9 +143,9 @@ class Database:
         return (self._pages - used) * self._page_size
 
     def _meta(self, position: int) -> tuple[int, ...]:
-        """Read the meta page at a file offset, and return the fields of ``_META``.
+        """Return the fields of the meta page at a file offset, such as the page size, root page and transaction ID.
 
-        :raises DataError: the magic number or the format version is wrong.
+        :raises DataError: the file is too short, or the magic number or the format version is wrong.
         """
         meta = _META.unpack(self.read(position + _PAGE.size, _META.size))
         if meta[:2] != (_MAGIC, _VERSION):

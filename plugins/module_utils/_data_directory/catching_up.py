@@ -44,7 +44,7 @@ class Usage(t.NamedTuple):
 
 
 def usage_of(pid: int) -> Usage:
-    """Read the resource usage of a process. Values that cannot be read are 0."""
+    """Read a process's CPU seconds, run queue seconds and bytes of disk I/O. Unreadable values are 0."""
     disk_bytes = 0
     with contextlib.suppress(OSError):
         counters = io_counters(pid)
@@ -81,7 +81,7 @@ def stored_size(data_dir: str, wal_dir: str) -> int:
 
 
 def received_size(data_dir: str) -> int:
-    """Return how many bytes of a snapshot have arrived from the leader so far, or 0 if no transfer has begun."""
+    """Return the bytes of a snapshot received from the leader so far: the size of all ``member/snap/tmp*`` files."""
     snap = os.path.join(data_dir, "member", "snap")
     return _total_size(os.path.join(snap, name) for name in list_directory(snap) if name.startswith("tmp"))
 
@@ -96,7 +96,7 @@ def _total_size(paths: t.Iterable[str]) -> int:
 
 
 def failed_to_publish(log: t.Iterable[str]) -> bool:
-    """Return whether the log lines show that a server has read its data, and then failed to join for some seconds."""
+    """Return whether etcd has logged a failure to publish its member: it has read its data, but cannot join."""
     return any(map(_PUBLISH_FAILED.search, log))
 
 
@@ -130,7 +130,7 @@ def rejects_leader(term: int, others: t.Iterable[ObservedEndpoint]) -> bool:
 
 
 def rejection_text(term: int, data_dir: str) -> str:
-    """Return the explanation for users of why a server is stuck in the leader's term."""
+    """Explain why a server stores none of the leader's entries, and warn that acknowledged writes may be lost."""
     return (
         f"it hears the leader of term {term}, but stores none of its entries. Either the leader cannot send a snapshot "
         "to its peer port, or its WAL contradicts the leader's because another member went back to an older state of "

@@ -307,7 +307,7 @@ def staging_path(path: str) -> str:
 
 
 def is_staging_path(path: str) -> bool:
-    """Return whether ``path`` is named like the staging directory in which a restore prepares new data."""
+    """Return whether ``path`` ends with ``.aside-restored``, like the staging directory of a restore."""
     return path.endswith(f"{_ASIDE}{_STAGING_SUFFIX}")
 
 

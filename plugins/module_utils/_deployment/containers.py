@@ -95,7 +95,7 @@ class Engine:
         return list(json.loads(out.strip() or "[]"))
 
     def can_set_restart_policy(self) -> bool:
-        """Return whether the engine can change the restart policy of a container. Podman needs version 5.1 for this."""
+        """Return whether the engine's ``update --help`` lists ``--restart``. Podman has this option from 5.1."""
         return "--restart" in self.call("update", "--help")[1]
 
     def set_restart_policy(self, container: str, policy: str) -> None:

@@ -93,7 +93,7 @@ class Dependents:
             os.rmdir(os.path.dirname(self._path))
 
     def _read_record(self) -> list[str]:
-        """Return the valid unit names in the record, or an empty list if there is no record."""
+        """Return the valid unit names in the service's file in ``/run/quorum.etcd-dependents``, if it exists."""
         return [unit for unit in read_text(self._path).split() if _UNIT_NAME.fullmatch(unit)]
 
     def _show(self, units: t.Sequence[str]) -> list[Properties]:

@@ -558,8 +558,8 @@ class Files:
     def end_adoption(self, environment: t.Mapping[str, str]) -> None:
         """Remove the collection's files after a server has returned to the unit that it had before its adoption.
 
-        Certificates that the server's ``environment`` refers to are kept. ``previous/`` is removed last, so that the
-        next run can continue after an interruption.
+        ``adopted/`` is first renamed back to ``previous/``, which is removed last, so that the next run can continue
+        after an interruption. Certificates that the server's ``environment`` refers to are kept.
         """
         self.reopen_adoption()
         self.drop_bootstrap()

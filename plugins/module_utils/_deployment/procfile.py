@@ -370,7 +370,7 @@ class ProcfileService(Service):
                 ) from error
 
     def _wait_for_exit(self, family: t.Mapping[int, int]) -> bool:
-        """Wait up to the grace period for all of these processes to exit, and return whether they did."""
+        """Wait up to 10 s for these processes (start times by PID) to exit, and return whether all did."""
         return poll_until(
             lambda: not any(self._is_same_process(pid, ticks) for pid, ticks in family.items()),
             bool,

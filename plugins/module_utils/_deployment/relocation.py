@@ -76,7 +76,7 @@ class DataDirectories(t.NamedTuple):
 
     @property
     def all(self) -> tuple[str, ...]:
-        """The data directory, its ``member`` subdirectory and both ``directories``, parents first."""
+        """The data directory, ``member``, ``member/snap`` and the WAL directory, in this order."""
         return self.data, os.path.join(self.data, "member"), *self.directories
 
 
@@ -106,12 +106,12 @@ def original_directories_during_adoption(files: Files) -> DataDirectories | None
 
 
 def _origin_file(files: Files) -> str:
-    """Return the path of the file that records the original directories, in ``previous/`` or ``adopted/``."""
+    """Return the path of ``places.json``: in ``previous/`` during an adoption, and otherwise in ``adopted/``."""
     return os.path.join(files.path(PREVIOUS if is_being_adopted(files) else ADOPTED), _ORIGIN_FILE)
 
 
 def is_being_adopted(files: Files) -> bool:
-    """Return whether an adoption has begun and not yet succeeded."""
+    """Return whether an adoption is unfinished: ``previous/`` holds the configuration of an unmanaged server."""
     previous = files.previous()
     return previous is not None and previous.unmanaged
 
@@ -279,7 +279,7 @@ def _regular_files(directory: str) -> dict[str, os.stat_result]:
 
 
 def _total_size(directory: str) -> int:
-    """Return the total size in bytes of the files that a move of this directory would copy."""
+    """Return the bytes in a directory's own regular files, except those named with ``.tmp`` or ``.aside-``."""
     return sum(status.st_size for status in _regular_files(directory).values())
 
 

@@ -27,9 +27,9 @@ _SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
 
 
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
-    """Return the digests of the startup files that ``environment`` names, as environment variables.
+    """Return a digest variable for each trusted CA file and auth token key that ``environment`` names.
 
-    Unreadable files are left out.
+    etcd reads these files only at startup. Unreadable files are left out.
 
     :param on_host: maps a path as the server sees it to the path on this host.
     """

@@ -96,7 +96,7 @@ class ServiceContext:
 
     @property
     def kept(self) -> str:
-        """The path of the backup of the last working unit. It exists during a restart, and after a killed run."""
+        """The path ``UNIT.previous`` of the last working unit. It exists during a restart and after a killed run."""
         return f"{self.service.path}.previous"
 
 

@@ -76,7 +76,7 @@ class V3DiscoveryService(DiscoveryService):
 
     @staticmethod
     def _root(token: str) -> str:
-        """Validate a token, and return the prefix of its keys."""
+        """Return a token's key prefix, ``/_etcd/registry/TOKEN/``. Raise ``InvalidInput`` for an invalid token."""
         return f"/{PREFIX}/{check_token(token)}/"
 
 

@@ -65,7 +65,7 @@ class ObservedToken:
 
     @property
     def usable(self) -> bool:
-        """Whether the token can bootstrap a cluster: it exists with a valid size, and has no registrations."""
+        """Whether the token can bootstrap a cluster: it exists with a valid size, no registrations and no problem."""
         return self.exists and self.size is not None and not self.registrations and not self.problem
 
 
@@ -89,7 +89,7 @@ def describe(observed: ObservedToken) -> str:
 
 
 def facts(observed: ObservedToken) -> dict[str, t.Any]:
-    """Return the state of a token as the dictionary that modules return."""
+    """Return a token's name, URL, size, problem, registrations, ``exists``, ``full`` and ``usable`` for modules."""
     return {
         **{name: getattr(observed, name) for name in ("token", "url", "exists", "size", "full", "usable", "problem")},
         "registrations": list(map(encode, observed.registrations)),
@@ -152,7 +152,7 @@ class DiscoveryService(t.Protocol):
         """Return the state of a token. A token that does not exist is not an error."""
 
     def new(self, size: int) -> str:
-        """Create a random token and return it. The caller verifies it, as the response may be lost."""
+        """Write the size for a new random token, and return the token. The caller verifies that it was written."""
         token = secrets.token_hex(16)  # the format that discovery services use
         self.resize(ObservedToken(token, self.endpoints[0]), size)
         return token

@@ -67,7 +67,11 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 
 
 def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
-    """Parse the command line of ``etcd-away``, and exit if it is not valid."""
+    """Parse the options of ``etcd-away``, and exit if they are not valid.
+
+    The options are ``--wait`` (finite, not negative, 60 s by default), either ``--reboot`` or ``--back``, and the
+    hidden ``--called-as`` and ``--module``.
+    """
     parser = argparse.ArgumentParser(
         prog=os.path.basename(launcher.LINK),
         description="Stop the etcd members of this machine before it reboots, if their clusters keep their quorum "

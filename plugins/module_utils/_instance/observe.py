@@ -571,7 +571,7 @@ def _observe_directories(instance: Instance, data: ObservedData) -> tuple[Observ
 
 
 def _server_user(instance: Instance) -> Reader | None:
-    """Return the user that the server runs as and reads its files as, or ``None`` if that user does not exist yet."""
+    """Return the server's user and groups: this process's for a Procfile, else the owner's (``None`` if missing)."""
     if instance.deployment == "procfile":
         return Reader(os.geteuid(), frozenset({os.getegid(), *os.getgroups()}))
     return Reader.named(instance.owner)

@@ -71,7 +71,7 @@ def memory_usage(pid: int, root: str = "/") -> MemoryUsage:
 
 
 def _machine_usage(root: str) -> MemoryUsage:
-    """Return the memory usage of the whole machine."""
+    """Return the machine's used and total memory in bytes. Available memory and reclaimable ZFS cache are not used."""
     sizes = {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
     total = sizes.get("Total", 0)
     return MemoryUsage(total - sizes.get("Available", total) - _reclaimable_zfs_bytes(root), total)
@@ -162,9 +162,9 @@ def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[
 def probe(
     peers: t.Sequence[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
 ) -> tuple[ObservedPeer, ...]:
-    """Measure the round-trip time and clock offset of each peer, through the path that etcd itself probes.
+    """Measure the round-trip time and clock offset of all peers in parallel, by requesting ``/raft/probing``.
 
-    Members that do not answer are left out.
+    The requests use the peer TLS settings in ``environment``. Members that do not answer are left out.
     """
     secure = _peer_tls_connection(environment, on_host)
     answers = in_parallel(lambda peer: _probe_peer(peer, secure), peers)

@@ -21,12 +21,12 @@ _MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_CA_FILE.pattern}")
 
 
 def is_ca_file(path: str) -> bool:
-    """Return whether a file is named like the CA files that the collection writes."""
+    """Return whether a file is named like a managed CA file: ``[peer-]ca-HEX.crt``, with 12 hexadecimal digits."""
     return _CA_FILE.fullmatch(posixpath.basename(path)) is not None
 
 
 def is_managed(environment: t.Mapping[str, str], config_dir: str) -> bool:
-    """Return whether a server uses certificates that the collection manages."""
+    """Return whether ``ETCD_PEER_TRUSTED_CA_FILE`` names a CA file of the collection in ``CONFIG_DIR/tls``."""
     authority = environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
     return posixpath.dirname(authority) == posixpath.join(config_dir, TLS) and is_ca_file(authority)
 

@@ -148,12 +148,12 @@ def path_on_host(unit: str, path: str) -> str:
 
 
 def is_stateless_unit(unit: str | None) -> bool:
-    """Return whether the collection has written this unit for a proxy or dnsmasq. All released versions match."""
+    """Return whether a unit sets ``QUORUM_CONFIG_DIGEST``, as all managed proxy and dnsmasq units do."""
     return f"Environment={DIGEST}=" in (unit or "")
 
 
 def in_container(unit: str) -> bool:
-    """Return whether the unit runs etcd in a container. If so, the engine reads the environment file, not systemd."""
+    """Return whether the unit runs etcd in a container, judging by the engine's option ``--env-file``."""
     return "--env-file" in unit
 
 

@@ -133,5 +133,8 @@ def stable_interpreter_path(python: str) -> str:
 
 
 def is_stable_interpreter(python: str) -> bool:
-    """Return whether the interpreter exists, under the path that survives an upgrade of the distribution."""
+    """Return whether the interpreter exists and is not a versioned alias of ``/usr/bin/python3``.
+
+    An upgrade of the distribution may remove such an alias. The interpreter of a virtual environment is no alias.
+    """
     return os.path.exists(python) and stable_interpreter_path(python) == python

@@ -27,7 +27,7 @@ EXECUTABLE_MODE = 0o755
 
 
 def lock_path(dest: str) -> str:
-    """Return the path of the lock file for installing into ``dest``.
+    """Return the path ``.NAME.lock`` next to ``dest``, the lock file for installing into ``dest``.
 
     Several members on one machine may install the same release at the same time.
     """

@@ -57,17 +57,18 @@ class UrlFetcher:
         return b"".join(parts)
 
     def save(self, url: str, path: str, *, limit: int) -> None:
-        """Save a file of up to ``limit`` bytes to ``path``.
+        """Download a file of up to ``limit`` bytes to ``path``. A failure leaves an incomplete file.
 
-        :raises ReleaseError: as for ``read``.
+        :raises ReleaseError: the file cannot be fetched. ``details["missing"]`` is true if the source has no such file.
         """
         with open(path, "wb") as out:
             self._stream(url, limit=limit, write=out.write)
 
     def find(self, url: str, *, headers: dict[str, str] | None = None) -> None:
-        """Check that a file exists, without reading it.
+        """Check that a file exists by opening its URL, without reading the content.
 
-        :raises ReleaseError: as for ``read``. ``details["challenge"]`` is the header ``WWW-Authenticate``.
+        :raises ReleaseError: the URL cannot be opened. ``details["missing"]`` is true if the source has no such file,
+            and ``details["challenge"]`` is the header ``WWW-Authenticate``.
         """
         try:
             answer, _length = self._open(url, headers)

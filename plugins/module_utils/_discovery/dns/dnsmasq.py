@@ -300,11 +300,11 @@ class Dnsmasq:
         return DnsService(unit, self._run, self._port, addresses, root=self._root)
 
     def _is_own(self) -> bool:
-        """Return whether the role has installed the unit of the service."""
+        """Return whether the service's unit sets ``QUORUM_CONFIG_DIGEST``, and so was installed by the role."""
         return is_stateless_unit(self.service.unit())
 
     def _default_path(self) -> str:
-        """Return the path of the managed file in ``/etc/dnsmasq.d``."""
+        """Return the path ``/etc/dnsmasq.d/quorum-etcd.conf``, below the root directory."""
         return os.path.join(self._root, _DIRECTORY.lstrip("/"), f"{_NAME}.conf")
 
     def _servers(self, holders: t.Sequence[PortHolder]) -> list[Server]:
@@ -603,7 +603,7 @@ def _unit(pid: int, proc: str) -> str:
 
 
 def _previous(path: str) -> str:
-    """Return the path at which the previous content of a file is saved during a change."""
+    """Return the path ``.NAME.previous`` next to a file, which holds the previous content during a change."""
     return _hidden(path, "previous")
 
 
@@ -614,7 +614,7 @@ def _hidden(path: str, suffix: str) -> str:
 
 
 def _is_pending(path: str) -> bool:
-    """Return whether a run has started to change the file, but was killed before dnsmasq had restarted."""
+    """Return whether ``.NAME.previous`` exists next to the file, which means that a change is unfinished."""
     return bool(path) and os.path.lexists(_previous(path))
 
 

@@ -387,7 +387,7 @@ class ResolvConf:
             write_atomically(self._unfinished, state.verified, 0o644)
 
     def _save_previous(self) -> None:
-        """Save the current, unmanaged file or link as the previous file. If there is none, save a placeholder."""
+        """Copy the current file or link over ``/etc/resolv.conf.previous``. If there is none, save a placeholder."""
         self._remove(PREVIOUS)
         with reporting_os_errors(PREVIOUS, "written"):
             if os.path.lexists(self._path):
@@ -440,7 +440,10 @@ class ResolvConf:
         return override if installed else None
 
     def _is_owner_overridden(self, owner: str) -> bool:
-        """Return whether the override for ``owner`` is in place, or no override applies to it."""
+        """Return whether the file that keeps the program ``owner`` from rewriting resolv.conf has the desired content.
+
+        Also return true if the collection has no such file for the program, or the program is not installed.
+        """
         override = self._override_for(owner)
         return override is None or read_text(self._at(override.path)) == override.text
 
@@ -469,7 +472,7 @@ class ResolvConf:
         return [override for override in OVERRIDES if override is own or os.path.exists(self._at(override.path))]
 
     def _remove_overrides(self, overrides: t.Sequence[Override]) -> None:
-        """Remove the override files, and reload their programs."""
+        """Remove the files that keep other programs from rewriting resolv.conf, and reload those programs."""
         for override in overrides:
             self._remove(override.path)
             self._reload(override)
@@ -504,7 +507,7 @@ class ResolvConf:
         return os.path.join(self._root, path.lstrip("/"))
 
     def _is_managed(self) -> bool:
-        """Return whether the collection has written the current resolv.conf."""
+        """Return whether resolv.conf starts with the collection's current or original header comment."""
         return is_managed(read_text(self._path))
 
     def _saved_path(self) -> str:

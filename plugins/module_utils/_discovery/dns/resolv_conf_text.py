@@ -30,7 +30,7 @@ class Content(t.NamedTuple):
 
 
 def is_managed(text: str) -> bool:
-    """Return whether the collection has written the resolv.conf with this content."""
+    """Return whether the content of a resolv.conf starts with the collection's current or original header comment."""
     return text.startswith((MARK, FIRST_MARK))
 
 
@@ -113,7 +113,7 @@ class State:
 
     @property
     def is_settled(self) -> bool:
-        """Whether the file is fully managed, so that at most its content must change. False after an interruption."""
+        """Whether the file is managed, its previous owner no longer rewrites it, and no update is unfinished."""
         return self.managed and self.owner_stopped and not self.unfinished
 
 

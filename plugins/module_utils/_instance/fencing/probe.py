@@ -86,7 +86,11 @@ def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer
 
 
 def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
-    """Return ``answer`` updated with whether the peer's cluster has quorum. It is unchanged if the request fails."""
+    """Request ``/downgrade/enabled`` from the peer, and return a copy of ``answer`` with ``has_quorum`` set.
+
+    The peer has quorum if the request yields the same cluster ID as ``answer``. Return ``answer`` unchanged if it has
+    no cluster ID, or if the request fails.
+    """
     if answer.cluster_id:
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError):
             cluster_id, _body = _get(answer.peer.url, _QUORUM_PATH, context, seconds)

@@ -18,7 +18,7 @@ _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILIN
 
 
 def has_fencing(unit: str | None, service: str) -> bool:
-    """Return whether the content of a member's ``unit`` starts the fencing watcher."""
+    """Return whether a member's ``unit`` starts the fencing watcher, judging by ``--unit=SERVICE-fence``."""
     return f"--unit={service}-fence " in (unit or "")
 
 

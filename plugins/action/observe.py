@@ -159,7 +159,7 @@ class ActionModule(ValidatingAction):
 
 
 def _status_variables(computed: t.Mapping[str, str]) -> list[str]:
-    """Return the names of the variables that a status reads."""
+    """Return the variable names behind the observation and status fields of a spec, plus ``_STATUS_VARIABLES``."""
     names = variables_of_fields(computed)
     return [*(names[field] for field in (*OBSERVATION_FIELDS, *_STATUS_FIELDS)), *_STATUS_VARIABLES]
 

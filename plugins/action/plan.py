@@ -196,7 +196,7 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
 
 
 def failure(error: Exception) -> dict[str, t.Any]:
-    """Convert an error to a failed task result. The result includes the traceback of an unexpected error."""
+    """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected."""
     is_expected = isinstance(error, (QuorumError, AnsibleError))
     details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}
     return {"failed": True, "msg": str(error), **details}

@@ -85,5 +85,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filters by name."""
+        """Return a mapping with the only filter, ``dns_domains``."""
         return {"dns_domains": dns_domains}

@@ -76,5 +76,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filters by name."""
+        """Return a mapping with the only filter, ``scrape_targets``."""
         return {"scrape_targets": scrape_targets}

@@ -72,5 +72,5 @@ class FilterModule:
     """The filters of this file."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """Return the filters by name."""
+        """Return a mapping with the only filter, ``typed``."""
         return {"typed": typed}

@@ -73,7 +73,7 @@ class NewMember:
 
     @property
     def options(self) -> tuple[str, ...]:
-        """The options of ``etcdutl snapshot restore``."""
+        """The ``etcdutl snapshot restore`` options for the member's identity, revision bump and compaction."""
         return (
             f"--name={self.name}",
             f"--initial-cluster={self.initial_cluster}",
@@ -134,7 +134,7 @@ def prepare(
 
 
 def _move_wal(source: str, target: str) -> None:
-    """Move the WAL of restored data to a new directory, which may be on another disk."""
+    """Move the WAL files to the new private directory ``target``, sync them to disk, and remove ``source``."""
     os.makedirs(os.path.dirname(target), exist_ok=True)
     with create_private_directory(target) as staging:
         for name in os.listdir(source):

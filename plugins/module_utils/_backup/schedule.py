@@ -102,7 +102,7 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
 
 
 def _is_managed_unit(unit_path: str) -> bool:
-    """Return whether this collection, in any release, wrote the unit file."""
+    """Return whether the unit file starts with the header that any release of this collection writes."""
     return read_text(unit_path).startswith(_MANAGED)
 
 
@@ -142,7 +142,7 @@ class Schedule:
 
     @property
     def exists(self) -> bool:
-        """Whether this collection has installed the timer. Another tool may have a timer with the same name."""
+        """Whether the timer unit has this collection's header, unlike another tool's, and ``backup.json`` exists."""
         return _is_managed_unit(self._paths["timer"]) and os.path.exists(self._paths["config"])
 
     def text(self) -> str:

@@ -71,6 +71,7 @@ class AutoTransport:
         return self._transport.get(path, timeout=timeout)
 
     def close(self) -> None:
+        """Close the current transport, which is the HTTP gateway or gRPC."""
         self._transport.close()
 
 

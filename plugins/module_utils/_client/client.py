@@ -87,6 +87,7 @@ class Client:
     """
 
     def __init__(self, transport: Transport, cluster_id: str = "") -> None:
+        """Store the transport and the expected cluster ID, if any, without connecting."""
         self._transport = transport
         self._cluster_id = cluster_id
         self.endpoint = transport.endpoint
@@ -465,7 +466,7 @@ def _decimal_id(member_id: str) -> str:
 
 
 def _parse_member(entry: t.Mapping[str, t.Any]) -> Member:
-    """Convert a member from etcd's JSON."""
+    """Convert etcd's JSON to a ``Member`` with a hexadecimal ID."""
     return Member(
         id=_hex_id(entry.get("ID")),
         name=str(entry.get("name", "")),
@@ -476,7 +477,7 @@ def _parse_member(entry: t.Mapping[str, t.Any]) -> Member:
 
 
 def _parse_key_value(entry: t.Mapping[str, t.Any]) -> KeyValue:
-    """Convert a key and its value from etcd's JSON."""
+    """Convert etcd's JSON to a ``KeyValue``, decoding the Base64 key and value."""
     return KeyValue(
         key=base64.b64decode(entry.get("key", "")),
         value=base64.b64decode(entry.get("value", "")),

@@ -37,6 +37,7 @@ class _EndpointReader:
     """
 
     def __init__(self, endpoint: str) -> None:
+        """Store the endpoint, and start with no problems and with ``silent`` and ``denied`` false."""
         self._endpoint = endpoint
         self.problems: list[str] = []
         self.silent = False

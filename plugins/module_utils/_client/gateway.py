@@ -318,6 +318,7 @@ class GatewayTransport:
         return self._exchange("GET", path, None, {}, self._limit(timeout))
 
     def close(self) -> None:
+        """Close the HTTP connection."""
         self._http.close()
 
     def _limit(self, timeout: float | None) -> Deadline:

@@ -34,6 +34,7 @@ class Peer:
     is_listed: bool
 
     def __str__(self) -> str:
+        """Format the peer as ``NAME (URL)``."""
         return f"{self.name} ({self.url})"
 
 
@@ -71,7 +72,7 @@ class LocalMember:
 
 
 def override_path(service: str) -> str:
-    """Return the path of the file that an operator creates to let a voter start despite rule 3, until a reboot."""
+    """Return ``/run/SERVICE-fence.override``, which an operator creates to let a voter start despite rule 3."""
     return f"/run/{service}-fence.override"
 
 

@@ -34,6 +34,7 @@ class Lock:
     """
 
     def __init__(self, holder: str, monotonic: t.Callable[[], float]) -> None:
+        """Create a lock that is not held yet. ``holder`` becomes the value of the lock key."""
         self._value = holder.encode()
         self._monotonic = monotonic
         self._clients: t.Sequence[Client] = ()

@@ -107,6 +107,7 @@ class _Reconciler:
     """The state between attempts: the first member list, whether a change was requested, and the failure count."""
 
     def __init__(self, cluster: ClusterClient, desired: DesiredMember, *, dry: bool, lock: Lock | None) -> None:
+        """Store the arguments without contacting the cluster. No change has been requested yet."""
         self._cluster = cluster
         self._desired = desired
         self._dry = dry

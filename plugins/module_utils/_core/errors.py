@@ -20,6 +20,7 @@ class QuorumError(Exception):
     """
 
     def __init__(self, message: str, *, remedy: str = "", **details: t.Any) -> None:
+        """Store the message, the remedy, and all other keyword arguments as ``details``."""
         super().__init__(message)
         self.message = message
         self.remedy = remedy

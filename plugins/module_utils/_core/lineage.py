@@ -34,12 +34,12 @@ def distance(cluster_id: str, other_id: str) -> int:
 
 
 def is_related(cluster_id: str, other_id: str) -> bool:
-    """Return whether two clusters are the same, or have the same origin."""
+    """Return whether two cluster IDs are at most ``_RELATED_STEPS`` steps apart, which shows a common origin."""
     return abs(distance(cluster_id, other_id)) <= _RELATED_STEPS * STEP
 
 
 def is_successor(cluster_id: str, other_id: str) -> bool:
-    """Return whether the cluster ``other_id`` has the same origin as ``cluster_id``, and was restored later."""
+    """Return whether ``other_id`` is 1 to ``_RELATED_STEPS * STEP`` ahead of ``cluster_id``, as after a restore."""
     return is_related(cluster_id, other_id) and distance(cluster_id, other_id) > 0
 
 

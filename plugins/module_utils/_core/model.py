@@ -137,7 +137,7 @@ class Space:
 
     @property
     def limit(self) -> int:
-        """The quota in effect, in bytes."""
+        """The quota in bytes, or etcd's default quota if ``quota`` is 0."""
         return self.quota or _DEFAULT_QUOTA_BYTES
 
     @property
@@ -381,7 +381,7 @@ class ObservedData:
 
     @property
     def initialised(self) -> bool:
-        """Whether etcd would start with this data and ignore all ``initial-*`` settings."""
+        """Whether ``state`` is ``initialised``: etcd would use this data and ignore ``initial-*`` settings."""
         return self.state == "initialised"
 
     @property

@@ -239,7 +239,7 @@ class State(t.NamedTuple):
         return cls(Access.of(database), Membership.of(database))
 
     def apply(self, request: Request) -> bool | None:
-        """Apply a request as etcd does. Return whether it changed anything, or ``None`` if that is not known."""
+        """Simulate an authentication or membership request. Return whether it changed anything, ``None`` if unknown."""
         return self.access.apply(request) if request.field else self.membership.apply(request)
 
 

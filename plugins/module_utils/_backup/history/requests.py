@@ -73,7 +73,7 @@ class Request(t.NamedTuple):
 
     @property
     def by(self) -> str:
-        """The user who sent the request, or an empty string if that is unknown."""
+        """The user who sent the request, or an empty string if unknown or if the request may be a lease expiry."""
         return "" if self.ends_lease else self.user
 
 

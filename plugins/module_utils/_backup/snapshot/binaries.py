@@ -333,7 +333,7 @@ def _publish(temporary: str, directory: str) -> None:
 
 
 def _has_empty_file(directory: str) -> bool:
-    """Return whether a power cut has left an empty binary. Earlier releases did not sync the copies."""
+    """Return whether a directory has an empty file, as a power cut can leave. Return ``False`` if it is unreadable."""
     with contextlib.suppress(OSError), os.scandir(directory) as entries:
         return any(entry.stat(follow_symlinks=False).st_size == 0 for entry in entries)
     return False

@@ -95,7 +95,7 @@ def verify(path: str) -> None:
 
 
 def required_space(size: int) -> int:
-    """Return the free bytes needed for a file of ``size`` bytes, including a reserve for a member on the same disk."""
+    """Return ``size`` plus a reserve for a member on the same disk: ``size`` again, at most ``_RESERVE_BYTES``."""
     return size + min(size, _RESERVE_BYTES)
 
 

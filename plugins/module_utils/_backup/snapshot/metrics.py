@@ -138,7 +138,7 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
 
 
 def _file_name(config: Config, subject: str) -> str:
-    """Return the name of an instance's metrics file for a subject."""
+    """Return the name of an instance's metrics file, ``etcd_SUBJECT_SERVICE.prom``."""
     return f"etcd_{subject}_{config.get('service', '')}.prom"
 
 

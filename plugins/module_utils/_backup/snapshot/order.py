@@ -48,7 +48,7 @@ class Age(t.NamedTuple):
 
 
 def read_state(snapshot: Snapshot) -> RaftState:
-    """Read the state of a snapshot from its database. If the file is damaged, use the revision in its description."""
+    """Read a snapshot's revision and applied raft index. If the file is damaged, use only its described revision."""
     with contextlib.suppress(DataError), contextlib.closing(Database(snapshot.path)) as database:
         index, revision = database.applied()
         return RaftState(revision=revision or snapshot.revision, last=index)

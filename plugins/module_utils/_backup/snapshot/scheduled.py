@@ -115,7 +115,7 @@ def _ends_in_this_period(process: subprocess.Popen[bytes], config: t.Mapping[str
 
 
 def host_tool_command(*words: str) -> list[str]:
-    """Return the command line that runs the host tool with these arguments."""
+    """Return the command that runs the current script, the host tool, in an isolated Python with these arguments."""
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 

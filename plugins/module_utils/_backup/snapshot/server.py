@@ -81,6 +81,7 @@ class TemporaryServer:
     """A running etcd server that only this process can reach, see ``serving``."""
 
     def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int) -> None:
+        """Store the directory, process, log file and user ID of a server that has already been started."""
         self._uid = uid
         self._place = directory
         self._process = process

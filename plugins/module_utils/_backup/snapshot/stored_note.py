@@ -34,7 +34,7 @@ def note_path(directory: str, cluster: str, config_dir: str) -> str:
 
 
 def read_store_outcome(note: str) -> StoreOutcome:
-    """Read the note that ``repository.storing`` writes. Return an empty note if the file is missing or not valid."""
+    """Read the outcome of the last upload to restic from the JSON file ``note``; empty if missing or not valid."""
     with contextlib.suppress(OSError, ValueError, TypeError), open(note, encoding="utf-8") as file:
         return StoreOutcome(*json.load(file))
     return StoreOutcome()

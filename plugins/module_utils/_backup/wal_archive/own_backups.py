@@ -320,7 +320,7 @@ def _listed(snapshot: Snapshot, entry: Entry) -> Listed:
 
 
 def _snapshot_age(listed: Listed) -> Age:
-    """Return the values by which a listed snapshot is ordered."""
+    """Return the cluster IDs, raft state and time by which a listed snapshot is ordered."""
     return Age(listed.snapshot.ids, listed.state, listed.snapshot.time)
 
 

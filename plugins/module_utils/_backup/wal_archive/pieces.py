@@ -76,7 +76,7 @@ class Chain:
 
     @property
     def is_whole(self) -> bool:
-        """Whether the chain starts at the bootstrap of an empty cluster, and therefore needs no base snapshot."""
+        """Whether the chain starts with piece 0 and no raft snapshot, at the bootstrap, and needs no base snapshot."""
         return self.pieces[0].number == 0 == self.pieces[0].raft
 
 
@@ -117,7 +117,7 @@ def archive_directory(backups: str, cluster: str) -> str:
 
 
 def chain_name(begun: float, member_id: str, cluster_id: str) -> str:
-    """Return the directory name for a chain that begins at the time ``begun``."""
+    """Return a chain's directory name, ``TIMESTAMP-MEMBER_ID-CLUSTER_ID``, with ``begun`` as a UTC timestamp."""
     return f"{format_timestamp(begun)}-{member_id}-{cluster_id}"
 
 

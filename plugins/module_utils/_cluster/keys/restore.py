@@ -291,6 +291,7 @@ class Restorer:
     """
 
     def __init__(self, database: Database, clients: t.Sequence[Client], *, overwrite: bool, delete: bool) -> None:
+        """Store the snapshot's database, the clients and the options, and start with an empty result."""
         self._database = database
         self._clients = clients
         self._overwrite = overwrite

@@ -90,6 +90,7 @@ class Top:
     """A ranking of the ten keys with the highest numbers."""
 
     def __init__(self) -> None:
+        """Start an empty ranking of keys."""
         self._heap: list[tuple[int, bytes]] = []
 
     def add(self, number: int, key: bytes) -> None:

@@ -33,6 +33,7 @@ class Accounts:
     """
 
     def __init__(self, clients: t.Sequence[Client], *, dry: bool = False, own_name: t.Callable[[], str] = str) -> None:
+        """Store the arguments without contacting the cluster, and set ``changed`` to false."""
         self._clients = clients
         self._dry = dry
         self._own_name = own_name

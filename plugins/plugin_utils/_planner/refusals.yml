@@ -877,8 +877,8 @@ Members that join, move or leave:
       A member must restart, but the cluster would lose its quorum without that member. Start the members that are down,
       or set `etcd_allow_downtime: true`. The cluster then accepts no writes until the restarted member is healthy.
 
-      For `quorum.etcd.reboot`, a quorum is not enough. A reboot can take a long time, so the playbook reboots a machine
-      only while all other members are healthy.
+      `quorum.etcd.reboot` refuses to reboot a machine while any other member is unhealthy, even if the cluster would
+      keep its quorum, because a reboot can take a long time.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
@@ -980,9 +980,10 @@ Versions:
 
   address-before-upgrade:
     page: |
-      The run would change a member's address and upgrade it at once. Before this upgrade, the member must run with its
-      current version and configuration to take a raft snapshot. That configuration no longer works, because the machine
-      has a new address. First change the address without changing the version, and then upgrade.
+      The run would change a member's address and upgrade it at once. The new version cannot read some of the member's
+      WAL entries, so the member must first take a raft snapshot with its current version and configuration. That
+      configuration no longer works, because the machine has a new address. First change the address without changing
+      the version, and then upgrade.
     reason: >-
       {subject}: the upgrade to {new} needs a raft snapshot first, but {before}, which must take it, can no longer
       listen on {addresses}

@@ -11,6 +11,7 @@ import os
 import re
 import shutil
 import signal
+import time
 import typing as t
 
 from .._core.duration import find_json_time
@@ -58,6 +59,7 @@ class ProcfileService(Service):
         self._run = run
         self._runner = runner
         self._root = root
+        self._started_at = float("inf")
 
     def observed(self) -> ObservedService:
         """Return the state of the Procfile entry, which is active if its runner or its etcd is running.
@@ -161,6 +163,7 @@ class ProcfileService(Service):
                 return
             os.makedirs(os.path.dirname(self.log_path), exist_ok=True)
             remove_file(self.pid_path)
+            self._started_at = time.time()
             # The inner shell becomes the runner, so that $$ is the runner's PID.
             inner = 'echo $$ >"$0.new" && mv "$0.new" "$0" && exec "$@"'
             outer = 'log=$1; shift; : >>"$log" || exit; setsid "$@" </dev/null >>"$log" 2>&1 & :'
@@ -213,7 +216,11 @@ class ProcfileService(Service):
 
         Only the last 256 KiB are read. Blank lines and the runner's line prefix are removed. The result is empty if the
         file is unreadable.
+
+        If this object has started the entry before ``since``, the lines begin at that start. A server can fail and exit
+        before its caller notes the time.
         """
+        since = min(since, self._started_at)
         try:
             if os.stat(self.log_path).st_mtime < since:
                 return ()

@@ -174,6 +174,7 @@ Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the module's options: the path ``snapshot`` and the common connection options."""
     return ArgumentSpec({"snapshot": {"type": "path"}}, connection_spec())
 
 

@@ -19,7 +19,7 @@ _PRIMARY_NAMES = ("main", "other")
 
 
 def standby_datacenter(observed: ObservedHost) -> str:
-    """Return the data center of a server that is configured as a standby member, or an empty string."""
+    """Return the data center in the standby marker of a server's running environment, or an empty string."""
     return observed.running.get(STANDS_BY, "")
 
 

@@ -240,7 +240,7 @@ def _usually_unset_variables(observed: ObservedHost) -> Variables:
 
 
 def _config_dir(observed: ObservedHost) -> str:
-    """Return ``/etc/SERVICE``, or a separate directory if another tool's files are already there."""
+    """Return ``/etc/SERVICE``, or ``/etc/quorum-SERVICE`` if another tool's files are already there."""
     service = observed.service.name
     return separate_config_dir(service) if observed.files.unmanaged else f"/etc/{service}"
 

@@ -96,7 +96,7 @@ def common_default_directory(paths: t.Sequence[str]) -> str:
 
 
 def inventory_sources(variables: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Return the inventory sources of this run, and the configured default sources that other runs may use."""
+    """Return the inventory sources of this run, followed by Ansible's setting ``DEFAULT_HOST_LIST``."""
     return (*(variables.get("ansible_inventory_sources") or ()), *ansible_setting("DEFAULT_HOST_LIST"))
 
 

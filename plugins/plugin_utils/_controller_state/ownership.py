@@ -117,7 +117,7 @@ def own_directory(
 
 
 def free_directory(path: str) -> str:
-    """Return the first numbered sibling of the default directory that does not exist."""
+    """Return the first of ``PATH-2``, ``PATH-3`` and so on that exists at neither its hidden nor its legacy path."""
     return next(
         f"{path}-{number}" for number in itertools.count(2) if not os.path.exists(existing_path(f"{path}-{number}"))
     )
@@ -285,7 +285,7 @@ def claim_copies(path: str, cluster: NamedCluster) -> None:
 
 
 def render_owner(owner: NamedCluster) -> str:
-    """Render the content of ``cluster.json``."""
+    """Render the owner as JSON for ``cluster.json``, without the field ``configured``."""
     recorded = {name: value for name, value in encode(owner).items() if name != "configured"}
     return json.dumps(recorded, indent=1) + "\n"
 
@@ -310,7 +310,7 @@ def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedC
 
 
 def is_default(path: str, cluster: NamedCluster) -> bool:
-    """Return whether a path is the default for clusters of this name, or a numbered sibling of the default."""
+    """Return whether a path ends in ``.etcd/pki/CLUSTER`` or ``.etcd/backups/CLUSTER``, with an optional ``-N``."""
     pattern = rf".*/{re.escape(HIDDEN)}/(pki|backups)/{re.escape(cluster.cluster)}(-\d+)?"
     return re.fullmatch(pattern, path, re.DOTALL) is not None
 

@@ -262,7 +262,7 @@ def _warn_urls(values: t.Mapping[str, str]) -> t.Iterator[str]:
 
 
 def _is_true(values: t.Mapping[str, str], name: str) -> bool:
-    """Return whether a boolean setting is set to true."""
+    """Return whether the value of a setting is exactly the string ``true``."""
     return values.get(name) == "true"
 
 

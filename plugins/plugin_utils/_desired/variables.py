@@ -290,7 +290,7 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def certificate_directory(config_dir: str) -> str:
-    """Return the directory on the host for the keys and certificates that the collection manages for an instance."""
+    """Return ``CONFIG_DIR/tls``, the host's directory for the keys and certificates that the collection manages."""
     return f"{config_dir.rstrip('/')}/tls"
 
 

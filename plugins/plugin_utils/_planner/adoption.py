@@ -133,7 +133,7 @@ def must_move_data(directory: str) -> bool:
 
 
 def separate_config_dir(service: str) -> str:
-    """Return the configuration directory to use if another tool has its own ``etcd.env`` in the default directory."""
+    """Return ``/etc/quorum-SERVICE``, for use if another tool has its own ``etcd.env`` in the default directory."""
     return f"/etc/quorum-{service}"
 
 
@@ -232,6 +232,7 @@ def _tls_remedy(observed: ObservedHost) -> str:
 
 
 def _without_scheme(url: str) -> str:
+    """Return the part of a URL after ``://``, or an empty string if the URL has no scheme."""
     return url.partition("://")[2]
 
 

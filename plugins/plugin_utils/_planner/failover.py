@@ -26,7 +26,7 @@ from .view import ClusterView
 
 
 def select_survivors(view: ClusterView) -> ClusterView:
-    """Return the view with only the desired members of the surviving data center."""
+    """Return the view without the desired standby members, which leaves the surviving data center."""
     return view.with_desired(desired for desired in view.desired if not desired.stands_by)
 
 
@@ -38,7 +38,7 @@ def has_all_votes(survivors: ClusterView) -> bool:
 
 
 def has_stragglers(survivors: ClusterView) -> bool:
-    """Return whether an interrupted failover has left data of the old cluster on a surviving host."""
+    """Return whether a surviving host has data with another cluster ID, as after an interrupted failover."""
     cluster_ids = {survivors.observed[desired.host].data.cluster_id for desired in survivors.desired}
     return bool(cluster_ids - {"", survivors.cluster_id})
 

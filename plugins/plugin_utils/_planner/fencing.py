@@ -75,7 +75,7 @@ def find_witnesses(record: FenceRecord, members: t.Iterable[Member | Desired]) -
 
 
 def forget_option(lost: t.Sequence[str]) -> str:
-    """Return the command-line option with which the user declares that the lost members will never start again."""
+    """Return the ``etcd_remove_members`` option that declares that the lost members will never start again."""
     return variable_option("etcd_remove_members", lost)
 
 

@@ -47,19 +47,19 @@ class Forecast:
 
     @property
     def is_refused(self) -> bool:
-        """Whether any of the turns is refused."""
+        """Whether the collected messages include a refusal."""
         return any(isinstance(message, Refusal) for message in self.messages)
 
     def with_turn(self, steps: t.Sequence[Step], reason: str) -> Forecast:
-        """Append a turn, unless it has no steps."""
+        """Return a copy with a turn of these steps appended, or this forecast if there are no steps."""
         return dataclasses.replace(self, turns=(*self.turns, Turn(tuple(steps), reason))) if steps else self
 
     def with_messages(self, messages: t.Iterable[Message]) -> Forecast:
-        """Append refusals or warnings."""
+        """Return a copy with these refusals or warnings appended."""
         return dataclasses.replace(self, messages=(*self.messages, *messages))
 
     def after_start(self, member_id: str, *, promoted: bool = False) -> Forecast:
-        """Mark a member as healthy, and as a voter if it is ``promoted``."""
+        """Return a copy in which a member is healthy, and is a voter if it is ``promoted``."""
         forecast = self
         if promoted:
             forecast = self._with_member(dataclasses.replace(self.members[member_id], is_learner=False))
@@ -88,7 +88,7 @@ class Forecast:
         return forecast.with_messages([refusal])
 
     def after_move(self, member_id: str, urls: tuple[str, ...]) -> Forecast:
-        """Change the peer URLs of a member, and add a refusal if another member has one of these URLs."""
+        """Return a copy with a member's new peer URLs, and with a refusal if another member has any of these URLs."""
         member, holder = self.members[member_id], self._find_holder(member_id, urls)
         forecast = self._with_member(dataclasses.replace(member, peer_urls=urls))
         if holder is None:
@@ -97,7 +97,7 @@ class Forecast:
         return forecast.with_messages([refusal])
 
     def after_join(self, new: Member) -> Forecast:
-        """Add a healthy member, and add refusals if etcd would reject the join."""
+        """Return a copy with a new healthy member, and with refusals if etcd would reject the join."""
         return self._with_member(new).after_start(new.id).with_messages(self._check_join(new))
 
     def choose_next_move(self, moves: t.Mapping[str, tuple[str, ...]]) -> str:

@@ -201,7 +201,10 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
 
 
 def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
-    """Return whether the data is from a cluster that was restored later than this cluster and has elected a leader."""
+    """Return whether the data is from a cluster that was restored later than this cluster and has elected a leader.
+
+    The evidence is that the data records previous IDs, has a greater cluster ID, and has a last term other than 1.
+    """
     return data.last_term != 1 and bool(data.former_ids) and int(data.cluster_id, 16) > int(view.cluster_id, 16)
 
 

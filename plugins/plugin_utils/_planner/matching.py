@@ -112,7 +112,7 @@ def replace_option(view: ClusterView, desired: Desired) -> str:
 
 
 def _find_holders(view: ClusterView, member: Member) -> list[Desired]:
-    """Return the hosts that have a member's data."""
+    """Return the desired members whose hosts have data with this member's ID."""
     return [desired for desired in view.desired if view.observed[desired.host].data.member_id == member.id]
 
 

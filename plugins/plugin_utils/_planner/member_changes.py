@@ -238,5 +238,5 @@ def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple
 
 
 def _needs_promotion(view: ClusterView, desired: Desired, member: Member) -> bool:
-    """Return whether this run promotes a listed learner."""
+    """Return whether a member is a learner and no standby, and no healthy member's version forgets promotions."""
     return member.is_learner and not desired.stands_by and not forgets_promotions(view)

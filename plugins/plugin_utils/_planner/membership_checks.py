@@ -136,6 +136,6 @@ def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> 
 
 
 def _has_managed_ca(desired: Desired) -> bool:
-    """Return whether the collection manages the certificates with which the member connects to its peers."""
+    """Return whether the member's desired peer CA file is in the TLS directory that the collection manages."""
     ca_file = desired.environment.get("ETCD_PEER_TRUSTED_CA_FILE", "")
     return ca_file.startswith(f"{desired.config_dir}/{TLS}/")

@@ -55,5 +55,5 @@ def raise_if_refused(view: ClusterView, messages: t.Iterable[Message]) -> None:
 
 
 def warn_of_absent_hosts(view: ClusterView) -> list[Message]:
-    """Warn that the absent hosts are not changed."""
+    """Return a warning for each absent host, which says why the host is absent and that it is not changed."""
     return [PlanWarning(f"{missing.host} {missing.why} and is not changed") for missing in view.absent]

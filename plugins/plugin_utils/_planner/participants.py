@@ -117,4 +117,5 @@ def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
 
 
 def _is_local(url: str) -> bool:
+    """Return whether the host of a URL is a loopback name or address."""
     return is_loopback(url_host(url))

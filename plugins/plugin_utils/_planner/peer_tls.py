@@ -63,7 +63,7 @@ def _has_tls(urls: t.Iterable[str]) -> bool:
 
 
 def _trusts_peers(environment: t.Mapping[str, str]) -> bool:
-    """Return whether a server with this environment can connect to peers over TLS.
+    """Return whether an environment has a peer CA file or peer auto-TLS, so that it can connect to peers over TLS.
 
     The system's CAs are ignored, because peers hardly ever have certificates from a public CA.
     """

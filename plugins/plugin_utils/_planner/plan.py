@@ -217,12 +217,12 @@ class Step:
 
     @property
     def starts(self) -> bool:
-        """Whether the step may start a server."""
+        """Whether the step may start a server: a bootstrap, join, start, restart or restore."""
         return self.starts_new_member or self.action in ("start", "restart", RESTORE)
 
     @property
     def starts_new_member(self) -> bool:
-        """Whether the step starts a server for the first time."""
+        """Whether the step is a bootstrap or a join, which starts a server for the first time."""
         return self.action in ("bootstrap", "join")
 
 
@@ -405,7 +405,7 @@ _CORRECTIONS = {
 
 
 def make_correction(unsafe: UnsafePath) -> Change:
-    """Return the change that protects a path from other users."""
+    """Return a ``Change`` that describes an unsafe path, why it is unsafe, and its correction."""
     return Change(unsafe.path, unsafe.reason, _CORRECTIONS.get(unsafe.correction))
 
 

@@ -57,14 +57,14 @@ def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
 
 
 def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse to overwrite the files of another tool."""
+    """Yield a refusal that suggests a separate directory if another tool's files are in the configuration directory."""
     if observed.files.unmanaged:
         directory = separate_config_dir(desired.service)
         yield Refusal.of("config-dir-taken", desired.host, config_dir=desired.config_dir, directory=directory)
 
 
 def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
-    """Refuse systemd drop-ins that would override the unit."""
+    """Yield one refusal that lists the systemd drop-ins that would override the unit or its environment, if any."""
     overrides = conflicting_drop_ins(observed.service.drop_ins, desired.unit, desired.environment)
     if overrides:
         yield Refusal.of(

@@ -166,7 +166,7 @@ def _find_lost_addresses(desired: Desired, observed: ObservedHost) -> tuple[str,
 
 
 def _drop_ignored_v2_keys(desired: Desired, data: ObservedData) -> ObservedData:
-    """Return the data without v2 keys if etcd is configured to ignore them."""
+    """Return the data with ``v2_keys`` cleared if the desired ``v2-deprecation`` is ``write-only-skip-check``."""
     skips_check = desired.environment.get("ETCD_V2_DEPRECATION") == "write-only-skip-check"
     return dataclasses.replace(data, v2_keys=False) if skips_check else data
 

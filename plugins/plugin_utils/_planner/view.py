@@ -64,7 +64,7 @@ class ClusterView:
         return bool(find_restart_changes(desired, self.observed[desired.host]))
 
     def configured_peer_urls(self, host: str) -> tuple[str, ...]:
-        """Return the peer URLs that the server on a host was last configured with."""
+        """Return the ``ETCD_INITIAL_ADVERTISE_PEER_URLS`` in a host's environment file, or an empty tuple."""
         written = (self.observed[host].files.environment or {}).get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")
         return tuple(filter(None, written.split(",")))
 

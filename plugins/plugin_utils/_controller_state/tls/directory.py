@@ -84,7 +84,7 @@ class Trust:
 
 
 def ca_file_digest(text: str) -> str:
-    """Return the digest that a CA file with this content has in its name."""
+    """Return the first 12 hex digits of the content's SHA-256 digest, which a CA file has in its name."""
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:12]
 
 
@@ -494,7 +494,7 @@ class Directory:
             return {}
 
     def _complete_update(self) -> None:
-        """Complete an update that a killed run left half done."""
+        """Complete a killed run's update by taking the lock, if that run has left its staging directory."""
         if os.path.isdir(os.path.join(self.path, _STAGING_NAME)):
             with self._locked():
                 pass

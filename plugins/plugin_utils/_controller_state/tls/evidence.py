@@ -39,7 +39,7 @@ class TrustedFile(t.NamedTuple):
     text: str
 
     def has_digest(self, digest: str) -> bool:
-        """Return whether the name of the file has this digest."""
+        """Return whether the file's name ends in ``-DIGEST.crt``."""
         return self.path.endswith(f"-{digest}.crt")
 
     @property

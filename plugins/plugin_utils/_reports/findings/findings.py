@@ -172,7 +172,7 @@ class Server(t.NamedTuple):
 
     @property
     def stands_by(self) -> bool:
-        """Whether the server is a standby member."""
+        """Whether the server's running environment has the marker of a standby member."""
         return STANDS_BY in self.host.running
 
 

@@ -194,7 +194,10 @@ def _draft_minority_start(
 
 
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
-    """Yield a refusal that describes the state of each host, and then the refusal for the lost quorum."""
+    """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
+
+    A host's refusal says whether the host has lost its data, is down, runs without a quorum, or is absent.
+    """
     for desired in view.desired:
         if desired not in with_data:
             loss = describe_loss(desired, view.observed[desired.host])

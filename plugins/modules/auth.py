@@ -272,7 +272,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, enable or disable authentication, manage the listed users, and exit with the result."""
     user = {
         "name": {"type": "str", "required": True},
         "password": {"type": "str", "no_log": True},

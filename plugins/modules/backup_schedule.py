@@ -239,7 +239,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, install or remove the backup timer and the WAL archiver, and exit with the result."""
     run_module(act, ArgumentSpec(argument_spec()))
 
 

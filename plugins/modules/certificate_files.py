@@ -230,7 +230,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, create the keys, read, write or remove the certificates, and exit with the result."""
     own = {
         "path": {"type": "path", "required": True},
         "keys": {"type": "list", "elements": "str", "default": [], "no_log": False},

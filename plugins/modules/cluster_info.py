@@ -329,8 +329,9 @@ def gather(observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Observe the cluster, wait for the condition in ``wait_for`` if it is set, and return the module's result.
+    """Return the cluster's members, health and alarms. With ``wait_for``, first poll until that condition holds.
 
+    :raises InvalidInput: ``wait_timeout`` is invalid, or ``wait_for`` is set without any endpoints.
     :raises QuorumError: the condition was not met within ``wait_timeout`` seconds.
     """
     params = module.params
@@ -347,7 +348,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, observe the cluster's members, health and alarms, and exit with the result."""
     own = {
         "cluster": {"type": "bool", "default": True},
         "wait_for": {"type": "str", "choices": ["quorum", "healthy", "complete"]},

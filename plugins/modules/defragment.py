@@ -139,7 +139,7 @@ from ..module_utils._rollout.relay import reachable
 
 
 def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
-    """Build the defragmentation request from the module's options.
+    """Build the defragmentation request from the module's options, for the database ``DATA_DIR/member/snap/db``.
 
     The first endpoint is the member to defragment. Any further endpoints are its peers.
 
@@ -175,7 +175,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, defragment the member's database if needed, and exit with the result."""
     own = {
         "data_dir": {"type": "path", "default": "/var/lib/etcd"},
         "config_dir": {"type": "path"},

@@ -253,7 +253,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, create, resize or remove the discovery token, and exit with the result."""
     own = {
         "protocol": {"type": "str", "choices": list(PROTOCOLS), "default": "v3"},
         "token": {"type": "str", "no_log": False},

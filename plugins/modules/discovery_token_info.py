@@ -140,7 +140,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, read the discovery token's size and registrations, and exit with the result."""
     own = {
         "protocol": {"type": "str", "choices": list(PROTOCOLS), "default": "v3"},
         "token": {"type": "str", "required": True, "no_log": False},

@@ -204,6 +204,7 @@ class ContentChange(t.NamedTuple):
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the module's options. ``state=present`` requires ``records``, ``config`` and ``unit``."""
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "records": {"type": "str"},
@@ -291,9 +292,10 @@ class Host:
         return [*hosts, *changes], added.units
 
     def remove(self) -> tuple[list[ContentChange], tuple[str, ...]]:
-        """Remove everything that :meth:`serve` has created, and restore ``/etc/resolv.conf``.
+        """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.
 
-        Returns the changes, and the names of the existing dnsmasq services that had the records.
+        Return the changes, and the names of the existing dnsmasq services that had the records. Check mode changes
+        nothing.
         """
         restored = self._resolv_conf.restore(check_mode=self._dry)
         changes = [ContentChange(PATH, restored.before, restored.after, restored.changed), self._write_hosts("")]
@@ -344,7 +346,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, serve or remove the DNS records with dnsmasq, and exit with the result."""
     run_module(act, argument_spec())
 
 

@@ -350,6 +350,7 @@ Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the options that locate the backups, and that filter, order and limit the changes."""
     return ArgumentSpec(
         {
             "cluster_id": {"type": "str", "default": ""},
@@ -533,13 +534,13 @@ def read_history(params: t.Mapping[str, t.Any], run: RunCommand) -> Result:
 
 
 def act(module: AnsibleModule) -> Result:
-    """Lower the CPU priority of this process, read the history, and return the module's result."""
+    """Lower the CPU priority of this process, and return the requested changes from the WAL archive."""
     os.nice(_NICE_INCREMENT)
     return read_history(module.params, module.run_command)
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, read the requested changes from the WAL archive, and exit with the result."""
     run_module(act, argument_spec())
 
 

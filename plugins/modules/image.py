@@ -202,7 +202,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, pull the etcd image unless the container engine has it, and exit with the result."""
     own = {
         "engine": {"type": "str", "choices": list(ENGINES), "required": True},
         "name": {"type": "str", "required": True},

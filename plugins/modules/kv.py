@@ -340,7 +340,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, write a key or delete keys, and exit with the result."""
     own = {
         "key": {"type": "str", "no_log": False},
         "value": {"type": "raw"},

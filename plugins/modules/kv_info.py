@@ -114,7 +114,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, read a key or the keys with a prefix, and exit with the result."""
     own = {
         "key": {"type": "str", "required": True, "no_log": False},
         "prefix": {"type": "bool", "default": False},

@@ -196,7 +196,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, transfer the leadership ``to`` or ``away_from`` a member, and exit with the result."""
     own = {"to": {"type": "str"}, "away_from": {"type": "str"}, "wait_timeout": {"type": "float", "default": 10.0}}
     run_module(act, ArgumentSpec(own, connection_spec(), required_one_of=[["to", "away_from"]]))
 

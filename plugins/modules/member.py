@@ -207,6 +207,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the member's options and the connection options. ``peer_urls`` or ``id`` is required."""
     own = {
         "name": {"type": "str", "default": ""},
         "peer_urls": {"type": "list", "elements": "str"},
@@ -227,7 +228,7 @@ def _member_fields(member: Member) -> dict[str, t.Any]:
 
 
 def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
-    """Return the member list, sorted by name and ID, as one side of the diff."""
+    """Return each member's ID, name, peer URLs and learner flag, sorted by name and ID, as one side of the diff."""
     entries = (
         {"id": member.id, "name": member.name, "peer_urls": list(member.peer_urls), "is_learner": member.is_learner}
         for member in members
@@ -273,7 +274,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, add, promote, update or remove the member, and exit with the result."""
     run_module(act, argument_spec())
 
 

@@ -163,7 +163,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, check the peer ports and optionally the disk latency, and exit with the result."""
     own = {
         "host": {"type": "str", "required": True},
         "peers": {"type": "dict", "required": True},

@@ -128,7 +128,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, start, update or remove the proxy's systemd service, and exit with the result."""
     own = {
         "service": {"type": "str", "default": "etcd-proxy"},
         "unit": {"type": "str", "aliases": ["definition"]},

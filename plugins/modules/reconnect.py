@@ -117,6 +117,7 @@ from ..module_utils._rollout.reconnect import reconnect
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the options for the desired server and peer URLs, with the instance and connection options."""
     own = {
         "release": {"type": "str", "required": True},
         "environment": {"type": "dict", "required": True},
@@ -189,7 +190,10 @@ def _owner_ids(params: t.Mapping[str, t.Any]) -> tuple[int, int] | None:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Reconnect the members while holding the instance's lock, and return the module's result."""
+    """Stop the server and update the peer URLs in the member list, under the instance's lock. Return the actions.
+
+    Nothing is done if the member is healthy, and check mode only predicts the action. The server is not started again.
+    """
     check_waits(module.params, "start_timeout")
     with Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode):
         actions = reconnect_members(module)
@@ -197,7 +201,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error.
+    """Parse the options, update the peer URLs in the member list, and exit with the result.
 
     Configuration files that this host cannot parse are returned with the error, for the controller to parse.
     """

@@ -234,6 +234,7 @@ from ..module_utils._module_support.compat import mask
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the options for the download and the background job. ``version`` and ``dest`` are required."""
     own = {
         "version": {"type": "str", "required": True},
         "dest": {"type": "path", "required": True},
@@ -322,7 +323,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, install the etcd release unless it is installed, and exit with the result."""
     run_module(act, argument_spec())
 
 

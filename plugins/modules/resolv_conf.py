@@ -161,7 +161,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, set the nameservers in ``/etc/resolv.conf`` or restore the file, and exit with the result."""
     own = {
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
         "nameservers": {"type": "list", "elements": "str"},

@@ -108,7 +108,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Read ``/etc/resolv.conf``, and exit with its settings and the program that manages it. There are no options."""
     run_module(act, ArgumentSpec({}))
 
 

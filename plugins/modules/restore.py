@@ -280,6 +280,7 @@ Result = t.Dict[str, t.Any]
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the options of all restore steps, with the instance and connection options. ``state`` is required."""
     own = {
         "state": {"type": "str", "choices": ["listed", "provided", "prepared", "placed", "verified"], "required": True},
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic"], "default": "file"},
@@ -537,8 +538,8 @@ def _read_previous_ids(path: str) -> list[str]:
 def verify_timeline(furthest: Snapshot, archived_until: float, now: float) -> None:
     """Check that ``furthest``, the most advanced archived state, is on the timeline that is being archived now.
 
-    :raises Refused: a timeline that has ended goes further, for example because the member's data was reset to an older
-        copy.
+    :raises Refused: ``furthest`` is more than a minute old, although ``archived_until`` is within the last minute. A
+        timeline that has ended then goes further, for example because the member's data was reset to an older copy.
     """
     if furthest.time < now - _MAX_ARCHIVE_AGE_SECONDS <= archived_until:
         raise Refused(
@@ -563,15 +564,16 @@ def verify_age(reached: float, now: float, service: str) -> None:
 
 
 def _with_connection(programs: Binaries, params: t.Mapping[str, t.Any]) -> Binaries:
-    """Return the same binaries, with the etcdctl settings and the login for the member on this host."""
+    """Return the same binaries, with the connection in ``etcdctl.env`` and the module's user and password, if set."""
     login = {"ETCDCTL_USER": params["user"], "ETCDCTL_PASSWORD": params["password"]} if params["user"] else {}
     return Binaries(programs.directory, {**instance_binaries(params["config_dir"]).connection, **login})
 
 
 def _copy_for_fetch(source: str, directory: str) -> Result:
-    """Copy a snapshot into the connecting user's ``directory``, and return the module's result.
+    """Copy a snapshot to ``restore.db`` in the connecting user's ``directory``, and return the module's result.
 
-    The file with the cluster IDs of the snapshot is copied too, if it exists.
+    The ``.ids`` file with the snapshot's cluster IDs is copied too, if it exists. The result lists the copies, and
+    reports no change.
     """
     (name,) = restore.copy_for_fetch([source], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
@@ -584,7 +586,7 @@ def _copy_for_fetch(source: str, directory: str) -> Result:
 
 
 def _remove_kept_snapshot(kept: str) -> None:
-    """Remove a kept snapshot and the file with its cluster IDs, if they exist."""
+    """Remove the snapshot ``kept`` and the ``.ids`` file with its cluster IDs, if they exist."""
     for path in (kept, f"{kept}{_IDS_SUFFIX}"):
         remove_file(path)
 
@@ -686,9 +688,10 @@ def verify_restored_cluster(module: AnsibleModule) -> Result:
 
 
 def lock_instance(module: AnsibleModule) -> t.ContextManager[None]:
-    """Return a context manager that holds the lock of the instance.
+    """Return a context manager that locks ``config_dir``, and creates that directory unless this is check mode.
 
-    The module of a killed run continues on this host and uses the same directories, so a new run has to wait for it.
+    The module of a killed run continues on this host and uses the same directories, so a new run has to wait for it,
+    for up to ``LOCK_TIMEOUT_SECONDS``.
     """
     return Files(module.params["config_dir"]).locked(LOCK_TIMEOUT_SECONDS, make=not module.check_mode)
 
@@ -713,7 +716,7 @@ def act(module: AnsibleModule) -> Result:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error.
+    """Parse the options, run the restore step that ``state`` selects, and exit with the result.
 
     Configuration files that this host cannot parse are returned with the error, for the controller to parse.
     """

@@ -205,6 +205,7 @@ from ..module_utils._module_support.argspec import (
 
 
 def argument_spec() -> ArgumentSpec:
+    """Return the module's options. ``prefixes`` and exactly one of ``snapshot`` and ``moment`` are required."""
     own = {
         "snapshot": {"type": "path"},
         "discard": {"type": "bool", "default": False},
@@ -284,14 +285,14 @@ def build_diff(restored: Restored) -> dict[str, str]:
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Restore the keys, and return the module's result with a summary in ``msg``."""
+    """Restore the keys from a snapshot or a point in time, and return the changes, a diff and a summary in ``msg``."""
     restored = restore(module.params, module.run_command, check_mode=module.check_mode)
     text = format_restored(restored, check_mode=module.check_mode)
     return {"changed": restored.changed, "msg": text, "diff": build_diff(restored), **dataclasses.asdict(restored)}
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, restore keys from a snapshot or a point in time, and exit with the result."""
     run_module(act, argument_spec())
 
 

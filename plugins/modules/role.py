@@ -143,7 +143,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error."""
+    """Parse the options, create, update or remove the etcd role, and exit with the result."""
     own = {
         "name": {"type": "str", "required": True},
         "permissions": {

@@ -455,7 +455,10 @@ from ..module_utils._rollout.update import ServerUpdate
 
 
 def server_spec() -> ArgumentSpec:
-    """Return the module's argument specification."""
+    """Return the server's options, with the instance, connection and background job options.
+
+    ``state=started`` requires ``release``, ``version``, ``environment`` and ``unit``.
+    """
     own = {
         "state": {
             "type": "str",
@@ -571,14 +574,14 @@ def _diff_text(value: t.Any) -> str:
 
 
 def update(module: AnsibleModule) -> UpdateResult:
-    """Correct unsafe paths and bring the server to the requested state, while holding the instance's lock.
+    """Protect the instance's paths from other users and bring the server to ``state``, under the instance's lock.
 
-    The change is recorded in ``changes.log``.
+    The change is recorded in ``changes.log``. Check mode only predicts the actions.
     """
     context = _module_context(module)
 
     def correct_and_update() -> UpdateResult:
-        """Correct unsafe paths, carry out the requested operation, and return the actions of both."""
+        """Protect the instance's paths from other users, bring the server to ``state``, and return all actions."""
         corrections = _correct_paths(module, context)
         result = _update(module, context)
         result.actions[:0] = corrections
@@ -755,7 +758,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Parse the module's options, run ``act``, and exit with its result or error.
+    """Parse the options, bring the server to the requested ``state``, and exit with the result.
 
     Configuration files that this host cannot parse are returned with the error, for the controller to parse.
     """

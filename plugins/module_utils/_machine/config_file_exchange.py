@@ -46,6 +46,7 @@ class _Exchange:
     """
 
     def __init__(self) -> None:
+        """Start without parsed settings (``None``), and with an empty list of unparsed files."""
         self.parsed: dict[str, dict[str, str]] | None = None
         self.unparsed: list[str] = []
 
@@ -122,7 +123,10 @@ def parse_requested(request: t.Any) -> dict[str, dict[str, str]]:
 
 
 def option_value(parsed: t.Mapping[str, t.Mapping[str, str]]) -> str:
-    """Encode the settings as one string, so that ``no_log`` does not mask each setting wherever it occurs."""
+    """Return the settings as a JSON object with the single key ``parsed_config_files``.
+
+    The value is one string, so that ``no_log`` does not mask each setting wherever it occurs.
+    """
     return json.dumps({OPTION: parsed})
 
 

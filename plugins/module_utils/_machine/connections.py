@@ -44,7 +44,7 @@ class SocketOwner(t.NamedTuple):
 
 
 def read_network_namespace(pid: int, *, root: str = "/proc") -> str:
-    """Return the ID of a process's network namespace, or an empty string if it cannot be read."""
+    """Return the link target of ``/proc/PID/ns/net``, such as ``net:[1]``, or an empty string if it is unreadable."""
     try:
         return os.readlink(f"{root}/{pid}/ns/net")
     except OSError:

@@ -196,7 +196,8 @@ def write_mounted(path: str, text: str, mode: int, *, errors: str = "strict") ->
 def overwrite_in_place(path: str, data: bytes) -> None:
     """Overwrite an existing file in place, without emptying it first.
 
-    A killed run leaves at most some trailing blank lines.
+    The data is padded with newlines to the old size, and the file is then truncated. A killed run therefore leaves at
+    most some trailing blank lines.
     """
     with open(path, "r+b") as stream:
         stream.write(data.ljust(os.fstat(stream.fileno()).st_size, b"\n"))

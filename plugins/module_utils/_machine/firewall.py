@@ -32,7 +32,7 @@ _CONNECTION_PROFILES = (
 
 
 def default_zone(root: str) -> str:
-    """Return the name of firewalld's default zone, which applies to interfaces without an assigned zone."""
+    """Return ``DefaultZone`` from ``/etc/firewalld/firewalld.conf``, or ``public`` if it is not set."""
     match = re.search(
         r"^DefaultZone=(\S+)", read_text(os.path.join(root, "etc/firewalld/firewalld.conf")), re.MULTILINE
     )
@@ -40,7 +40,7 @@ def default_zone(root: str) -> str:
 
 
 def zone_definition(zone: str, root: str) -> str:
-    """Return the XML definition of a firewalld zone, or an empty string if the zone is not defined."""
+    """Return a zone's XML from ``/etc/firewalld`` or else ``/usr/lib/firewalld``, or an empty string."""
     paths = (os.path.join(root, path, f"firewalld/zones/{zone}.xml") for path in ("etc", "usr/lib"))
     return next(filter(None, map(read_text, paths)), "")
 

@@ -120,7 +120,7 @@ def missing_mounts(paths: t.Iterable[str], *, root: str = "/") -> tuple[str, ...
 
 
 def _fstab_mount_points(path: str) -> set[str]:
-    """Return the mount points in an fstab file, or an empty set if the file does not exist."""
+    """Return the mount points in an fstab file, except ``autofs`` entries. A missing file has no mount points."""
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
             return _mount_points(stream.read())

@@ -52,12 +52,18 @@ def open_descriptor(path: str, *, directory: bool = False) -> int:
 
 
 def open_file(path: str, buffering: int = -1) -> t.BinaryIO:
-    """Open a regular file for binary reading. Raise ``OSError`` for an unsafe link or another type of file."""
+    """Open a regular file for binary reading.
+
+    :raises OSError: the file cannot be opened or is not regular, or a user's link leads to another user's file.
+    """
     return open(open_descriptor(path), "rb", buffering=buffering)
 
 
 def read_file(path: str, limit: int = -1) -> bytes:
-    """Read up to ``limit`` bytes of a regular file. Raise ``OSError`` for an unsafe link or another type of file."""
+    """Return the content of a regular file, or only its first ``limit`` bytes.
+
+    :raises OSError: the file cannot be read or is not regular, or a user's link leads to another user's file.
+    """
     with open_file(path) as stream:
         return stream.read(limit)
 
@@ -65,7 +71,7 @@ def read_file(path: str, limit: int = -1) -> bytes:
 def open_directory(path: str) -> t.ContextManager[int]:
     """Return a context manager that yields a directory's descriptor, for ``dir_fd`` arguments, and closes it.
 
-    :raises OSError: the directory cannot be opened, or the path has an unsafe link.
+    :raises OSError: the directory cannot be opened, or a user's link in the path leads to another user's file.
     """
     return _closing(open_descriptor(path, directory=True))
 
@@ -95,7 +101,7 @@ def create_entry(directory: int, name: str, mode: int) -> t.BinaryIO:
 
 
 def copy_stream(source: t.BinaryIO, target: str) -> None:
-    """Copy an open file to a new file that only its owner can read."""
+    """Copy the rest of an open file to a new file with mode 0600. Raise ``FileExistsError`` if ``target`` exists."""
     with open(os.open(target, _CREATE, 0o600), "wb") as stream:
         shutil.copyfileobj(source, stream, _COPY_BLOCK_BYTES)
 

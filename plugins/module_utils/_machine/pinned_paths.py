@@ -49,7 +49,7 @@ def pinned_directory(path: str, *, create: bool = False, for_children: bool = Fa
 def open_pinned(path: str, flags: int) -> int:
     """Open an existing regular file, as an ``opener`` for ``open``. Never open a named pipe or a device.
 
-    :raises OSError: the file cannot be opened or is not regular, or the path contains an unsafe link.
+    :raises OSError: the file cannot be opened or is not regular, or a user's link leads to another user's file.
     """
     descriptor = resolve_path(path)
     try:
@@ -63,9 +63,9 @@ def open_pinned(path: str, flags: int) -> int:
 
 
 def read_pinned(path: str) -> bytes:
-    """Return the content of a regular file, without following unsafe links.
+    """Return the content of a regular file.
 
-    :raises OSError: see ``open_pinned``.
+    :raises OSError: the file cannot be read or is not regular, or a user's link leads to another user's file.
     """
     with open(path, "rb", opener=open_pinned) as stream:
         return stream.read()
@@ -86,10 +86,10 @@ def path_for_children(descriptor: int) -> str:
 
 
 def resolve_path(path: str, *, create: bool = False) -> int:
-    """Return an ``O_PATH`` descriptor for a file or directory, without following unsafe links.
+    """Return an ``O_PATH`` descriptor for a file or directory, by resolving the path one component at a time.
 
     :param create: create each missing component as a directory with mode 0755.
-    :raises OSError: the path cannot be opened, or contains an unsafe link (``UnsafeLinkError``).
+    :raises OSError: the path cannot be opened, or a user's link leads to another user's file (``UnsafeLinkError``).
     """
     try:
         return _resolve(os.fspath(path), None, create=create, depth=0)

@@ -131,7 +131,10 @@ def _no_proxy_covers_peers(no_proxy: str, host: str) -> bool:
 
 
 def _settings(pid: int, root: str) -> dict[str, str]:
-    """Return the settings of a running etcd process by variable name, including secrets. See ``effective_settings``."""
+    """Return the settings of a running etcd process by variable name, including secrets.
+
+    Flags override environment variables. If either names a configuration file, the settings come from that file.
+    """
     words, start = arguments(pid, root=root)[1:], working_directory(pid, root=root)
     return effective_settings(environment(pid, root=root), words, start, f"{root}/{pid}/root")
 
@@ -311,7 +314,7 @@ def ancestors(pid: int, *, root: str = "/proc") -> list[int]:
 
 
 def systemd_unit(pid: int, *, root: str = "/proc") -> str:
-    """Return the systemd service that a process belongs to, such as ``etcd.service``, or an empty string."""
+    """Return the systemd service in a process's cgroup path, such as ``etcd.service``, or an empty string."""
     unit = re.search(r"/([^/\n]+\.service)(/|$)", _read(f"{root}/{pid}/cgroup").decode(errors="replace"), re.MULTILINE)
     return unit.group(1) if unit else ""
 
@@ -329,7 +332,7 @@ def other_commands_in_unit(pid: int, *, root: str = "/proc") -> list[str]:
 
 
 def stat(pid: int, *, root: str = "/proc") -> Stat | None:
-    """Return the parent, state and start time of a process, or ``None`` if the process has exited."""
+    """Return a process's parent, state, start time and whether its binary is loaded, or ``None`` if it is gone."""
     # The name in parentheses may contain spaces and parentheses.
     words = _read(f"{root}/{pid}/stat").rpartition(b")")[2].split()
     try:

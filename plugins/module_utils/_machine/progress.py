@@ -47,15 +47,18 @@ class CpuTimes(t.NamedTuple):
     waited: float
 
     def since(self, earlier: CpuTimes) -> CpuTimes:
-        """Return how much both times have grown since an ``earlier`` reading, but at least zero.
+        """Return how much the run time and the CPU wait time have grown since an ``earlier`` reading.
 
-        Threads that have exited since that reading are not counted.
+        Neither result is below zero. Threads that have exited since that reading are not counted.
         """
         return CpuTimes(max(self.ran - earlier.ran, 0.0), max(self.waited - earlier.waited, 0.0))
 
 
 def cpu_times(pid: int, root: str = "/") -> CpuTimes:
-    """Return the scheduler statistics of a process, summed over its threads. Both times are zero if unavailable."""
+    """Return the seconds that a process has run and has waited for a CPU, summed over its threads' ``schedstat`` files.
+
+    Both times are zero if the files are unavailable.
+    """
     threads = os.path.join(root, f"proc/{pid}/task")
     ran = waited = 0
     with contextlib.suppress(OSError):
@@ -108,9 +111,9 @@ def _read_io_counters(pid: int) -> str:
 
 
 def measure_server_work(pid: int) -> float:
-    """Return the result of ``measure_work`` plus the seconds that the process has waited for a CPU.
+    """Return the sum of a process's CPU seconds, megabytes read and written, and seconds spent waiting for a CPU.
 
-    Waiting for a CPU is not a stall.
+    Waiting for a CPU counts as work, because it is not a stall.
     """
     return measure_work(pid) + cpu_times(pid).waited
 
@@ -126,9 +129,10 @@ class Progress:
         self._waiting = Waiting("a process", now, limit, idle)
 
     def stalled(self, now: float, done: float | None) -> bool:
-        """Record a sample of the process's work, and return whether the process has stalled.
+        """Record a sample of the process's work, and return whether ``limit`` seconds have passed without progress.
 
-        ``done`` is the total work so far, or ``None`` if it cannot be measured.
+        ``done`` is the total work so far, or ``None`` if it cannot be measured. Work of up to ``idle`` per second is
+        not progress.
         """
         self._waiting = self._waiting.with_work(now, done)
         return self._waiting.is_over(now)

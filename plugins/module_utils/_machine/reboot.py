@@ -41,7 +41,7 @@ INITIAL_PID_NAMESPACE = str(0xEFFFFFFC)
 
 
 def boot_id(root: str = "/") -> str:
-    """Return the random ID that the kernel generates at each boot."""
+    """Return the random ID that the kernel generates at each boot, or an empty string if it cannot be read."""
     return read_text(os.path.join(root, "proc/sys/kernel/random/boot_id")).strip()
 
 
@@ -146,9 +146,9 @@ def drained_until(service: str, root: str = "/") -> float:
 
 
 def set_drained(service: str, away: bool, root: str = "/") -> None:
-    """Create the drain marker of a service if ``away`` is true, or else remove it.
+    """Write the drain marker ``/run/quorum.etcd/SERVICE.away`` if ``away`` is true, or else remove it.
 
-    The marker expires after ``DRAIN_EXPIRY_SECONDS``.
+    The marker contains its expiry time, which is ``DRAIN_EXPIRY_SECONDS`` from now.
 
     :raises OSError: the marker cannot be written or removed.
     """
@@ -161,5 +161,5 @@ def set_drained(service: str, away: bool, root: str = "/") -> None:
 
 
 def _drain_marker_path(service: str, root: str) -> str:
-    """Return the path of a service's drain marker."""
+    """Return the path ``run/quorum.etcd/SERVICE.away`` below ``root``."""
     return os.path.join(root, _DRAIN_MARKER_DIRECTORY, f"{service}.away")

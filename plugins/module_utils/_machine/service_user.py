@@ -65,7 +65,7 @@ class Owner:
         return False
 
     def ids(self) -> tuple[int, int]:
-        """Return the UID and the GID.
+        """Look up the names of the user and the group, and return the UID and the GID.
 
         :raises KeyError: the user or the group does not exist.
         """

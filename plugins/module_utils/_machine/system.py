@@ -78,7 +78,7 @@ def observe(*, root: str = "/") -> ObservedSystem:
 
 
 def package_version(name: str, run: RunCommand) -> str:
-    """Return the upstream version of the package that apt would install, or an empty string if it is unknown."""
+    """Return the ``X.Y.Z`` version of the candidate in ``apt-cache policy``, or an empty string if it is unknown."""
     # With a shell in between, a missing apt-cache causes an exit code instead of an exception.
     command = ["/bin/sh", "-c", 'exec "$0" "$@"', "apt-cache", "policy", name]
     _code, out, _problem = run(command, environ_update={"LC_ALL": "C"})

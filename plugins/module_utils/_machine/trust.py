@@ -51,9 +51,10 @@ class UntrustedPath:
 
 
 def find_untrusted(path: str) -> UntrustedPath | None:
-    """Return the first component of ``path`` that another user can change, following symbolic links.
+    """Return the first component of ``path`` that another user owns or can write to, or ``None``.
 
-    The search ends at a component that does not exist yet, so check the path again after creating it.
+    Symbolic links are followed. The search ends at a component that does not exist yet, so check the path again after
+    creating it.
 
     :raises OSError: a component cannot be examined.
     """

@@ -71,16 +71,18 @@ def read_in_child(path: str, read: t.Callable[[], Result]) -> Result:
 
 
 def require_responsive(paths: t.Iterable[str | None]) -> None:
-    """Verify that the file systems of some paths answer. A path may be missing, unreadable or not set.
+    """Verify that the file system of each path answers ``statvfs``, which is called in a child process.
 
-    :raises Unresponsive: a file system does not answer.
+    A path may be missing, unreadable or not set.
+
+    :raises Unresponsive: a file system does not answer within ``SILENCE_SECONDS``.
     """
     for path in dict.fromkeys(filter(None, paths)):
         read_in_child(path, functools.partial(_probe, path))
 
 
 def _probe(path: str) -> None:
-    """Send a request to the file system of ``path``, and ignore errors. The call blocks if the file system hangs."""
+    """Call ``statvfs`` on ``path``, and ignore errors. The call blocks if the file system hangs."""
     with contextlib.suppress(OSError):
         os.statvfs(path)  # unlike stat, never answered from a cache
 

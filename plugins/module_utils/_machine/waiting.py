@@ -61,7 +61,10 @@ class Waiting:
         return (self.since if self.progressed is None else self.progressed) + self.limit_seconds - now
 
     def is_over(self, now: float) -> bool:
-        """Return whether to give up. Giving up does not cancel what was awaited: that is the caller's decision."""
+        """Return whether ``limit_seconds`` have passed since the last progress, or else since the wait began.
+
+        What was awaited is not canceled: that is the caller's decision.
+        """
         return self.seconds_left(now) <= 0
 
 

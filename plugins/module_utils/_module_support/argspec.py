@@ -74,7 +74,11 @@ def diff_entry(name: str, before: t.Any, after: t.Any) -> Result:
 
 
 def connection_spec() -> ArgumentSpec:
-    """Return the options of all modules that connect to etcd, as documented in the fragment ``_connection``."""
+    """Return the options for connecting to etcd: endpoints, TLS files, login, cluster ID, timeout and transport.
+
+    The endpoints, the TLS files and the login fall back to ``ETCDCTL_*`` variables. The fragment ``_connection``
+    documents the options.
+    """
     options: Result = {
         "endpoints": {
             "type": "list",
@@ -176,7 +180,10 @@ def check_waits(params: t.Mapping[str, t.Any], *names: str) -> None:
 
 
 def instance_spec() -> ArgumentSpec:
-    """Return the options that identify an instance, as documented in the fragment ``_instance``."""
+    """Return the options that identify an instance: its service name, deployment, directories and owner.
+
+    ``procfile_dir`` is required for the Procfile deployment. The fragment ``_instance`` documents the options.
+    """
     own = {
         "service": {"type": "str", "default": "etcd"},
         "deployment": {"type": "str", "choices": ["systemd", "docker", "podman", "procfile"], "default": "systemd"},

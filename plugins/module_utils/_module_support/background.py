@@ -65,10 +65,10 @@ def in_background(work: t.Callable[[], Result], how_far: t.Callable[[], str], pa
 
 
 def _connect(connection: socket.socket, job: str, seconds: float) -> None:
-    """Connect to the process of a job.
+    """Connect to the abstract Unix socket of a job, and retry for up to ``seconds`` while its backlog is full.
 
-    The process accepts no connections while it works, so earlier calls fill its backlog. A full backlog proves that the
-    process is alive.
+    The job's process accepts no connections while it works, so earlier calls fill its backlog. A full backlog proves
+    that the process is alive.
 
     :raises socket.timeout: the backlog is still full after ``seconds``.
     :raises OSError: the process has ended.

@@ -21,7 +21,10 @@ except ImportError:  # before ansible-core 2.22
 
 
 def mask(module: t.Any, secrets: t.Collection[str]) -> None:
-    """Mask strings that are only a part of an option, such as the password in a URL."""
+    """Register strings as secrets with ansible-core, or add them to ``no_log_values`` before ansible-core 2.22.
+
+    This masks strings that are only a part of an option, such as the password in a URL.
+    """
     if register_secrets is None:
         module.no_log_values.update(secrets)
     else:
@@ -29,7 +32,7 @@ def mask(module: t.Any, secrets: t.Collection[str]) -> None:
 
 
 def unmask_in_result(module: t.Any, values: t.Iterable[str]) -> None:
-    """Keep ansible-core before 2.22 from replacing these values in the result."""
+    """Remove values from ``no_log_values``, so that the result shows them. Do nothing on ansible-core 2.22 or later."""
     if register_secrets is None:
         module.no_log_values.difference_update(values)
 

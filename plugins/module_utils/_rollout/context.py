@@ -196,6 +196,7 @@ class Servers:
     """A cache of clients for the cluster's servers, by URL."""
 
     def __init__(self, context: ClusterAccess) -> None:
+        """Store the access to the cluster, and start with an empty cache of clients."""
         self._context = context
         self._clients: dict[str, Client] = {}
 

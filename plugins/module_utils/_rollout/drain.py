@@ -46,6 +46,7 @@ class Drain:
     """
 
     def __init__(self, context: Context, request: UpdateRequest, *, check_mode: bool = False) -> None:
+        """Store the arguments, and start with an empty result and an empty cache of clients."""
         self._context = context
         self._request = request
         self._check_mode = check_mode
@@ -142,7 +143,7 @@ class Drain:
         return self._result
 
     def _has_formed(self) -> bool:
-        """Return whether the configuration files show that this member has completed its first start."""
+        """Return whether ``etcd.env`` exists and ``bootstrap.env`` does not, as after the member's first start."""
         return self._context.files.environment() is not None and self._context.files.read(BOOTSTRAP) is None
 
     def _data(self) -> ObservedData:

@@ -94,9 +94,11 @@ def run_locked(context: Context, options: t.Mapping[str, t.Any], change: t.Calla
 
 
 def _is_adoption(context: Context) -> bool:
-    """Return whether another tool has configured the server, so that the change adopts it.
+    """Return whether the change adopts the server: whether the saved previous files belong to an unmanaged server.
 
-    The variables of such a server differ from the desired variables even if its settings are equivalent.
+    Without saved files, return whether ``etcd.env`` is missing or was written by another tool. Return false if the
+    files cannot be read. The variables of an unmanaged server differ from the desired variables even if its settings
+    are equivalent.
     """
     with contextlib.suppress(DataError):  # the change itself reports files that cannot be read
         previous = context.files.previous()
@@ -105,7 +107,7 @@ def _is_adoption(context: Context) -> bool:
 
 
 def stringify(environment: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Convert numbers and booleans from YAML to the strings that etcd expects."""
+    """Convert all values to strings for etcd: lists are joined with commas, and booleans become lowercase."""
     return {key: setting_text(value) for key, value in environment.items()}
 
 

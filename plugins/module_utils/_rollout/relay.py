@@ -45,7 +45,10 @@ def blocked(urls: t.Iterable[str], timeout: float) -> dict[str, str]:
 
 
 def _attempts(urls: t.Iterable[str], timeout: float) -> dict[str, OSError | None]:
-    """Try to connect to all URLs in parallel, and return the error or ``None`` for each URL."""
+    """Try a TCP connection to each URL in parallel, and return the error or ``None`` for each URL.
+
+    An invalid URL or an unresolvable host name does not count as an error.
+    """
     todo = tuple(dict.fromkeys(urls))
     return dict(zip(todo, in_parallel(lambda url: _attempt(url, timeout), todo)))
 
@@ -97,7 +100,7 @@ class Relay:
         return f"http://127.0.0.1:{self._proxy.server_address[1]}"
 
     def close(self) -> None:
-        """Stop listening, and close all connections."""
+        """Stop the proxy and all port forwarders, and close their connections."""
         for server in (self._proxy, *self._forwarding):
             server.end()
 
@@ -235,7 +238,10 @@ class _ProxyHandler(socketserver.BaseRequestHandler):
 
 
 def _connect(address: str) -> t.ContextManager[socket.socket]:
-    """Open a TCP connection to ``HOST:PORT``, and return a context manager that closes it."""
+    """Open a TCP connection to ``HOST:PORT``, and return a context manager that closes it.
+
+    Connecting has a timeout, but later reads and writes do not.
+    """
     connection = socket.create_connection(_split_host_port(address), timeout=_CONNECT_TIMEOUT_SECONDS)
     connection.settimeout(None)
     return contextlib.closing(connection)

@@ -38,6 +38,7 @@ class Relocation:
     """The move of one server's data and WAL directories. The cluster lock is renewed during the move."""
 
     def __init__(self, context: Context, request: UpdateRequest, result: UpdateResult) -> None:
+        """Store the requested data and WAL directories, and the path at which the previous files are saved."""
         self._context = context
         self._result = result
         self._previous = context.files.path(PREVIOUS)
@@ -97,7 +98,9 @@ class Relocation:
             raise
 
     def move_back(self, settings: t.Mapping[str, str]) -> None:
-        """Transfer the data back to the directories in the previous ``settings``, before a rollback restores them.
+        """Transfer the data from the directories in ``etcd.env`` back to the directories in the previous ``settings``.
+
+        Nothing is done if the directories are the same. ``etcd.env`` is not changed, because the rollback restores it.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -106,10 +109,10 @@ class Relocation:
             self._carry(present, previous)
 
     def settle(self, settings: t.Mapping[str, str]) -> None:
-        """Transfer the data to the directories in ``settings``, then write these settings to the environment file.
+        """Transfer the data to the directories in ``settings``, then write these settings to ``etcd.env``.
 
-        In this order, the environment file always points to complete data. Nothing is done if the directories are the
-        same.
+        In this order, ``etcd.env`` always points to complete data. If the file already names these directories, nothing
+        is transferred or written.
 
         :raises QuorumError: the data could not be transferred.
         """
@@ -155,7 +158,7 @@ class Relocation:
                 context.service.stop()  # something has started the server, which is waiting for the lock
 
     def _written(self) -> dict[str, str]:
-        """Return the settings in the instance's environment file, or no settings if there is no such file."""
+        """Return the settings in the instance's ``etcd.env``, or an empty dict if the file does not exist."""
         files = self._context.files
         return files.parse(files.environment() or "")
 

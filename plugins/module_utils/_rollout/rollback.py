@@ -139,7 +139,7 @@ class Rollback:
         )
 
     def _is_written(self, previous: _instance.PreviousFiles) -> bool:
-        """Return whether the environment file, release link and unit on disk equal the saved previous ones."""
+        """Return whether ``etcd.env``, the release link and the unit on disk all equal their copies in ``previous``."""
         files = self.context.files
         return (previous.environment, previous.release, previous.unit) == (
             files.read(_instance.ENVIRONMENT),

@@ -38,7 +38,10 @@ class Unadoption:
     """
 
     def __init__(self, context: Context, *, check_mode: bool = False, **limits: t.Any) -> None:
-        """Read the server's current settings from its environment file, and build a restart request from them."""
+        """Read the server's settings from ``etcd.env``, and set up the quorum gate, the health wait and the data move.
+
+        These three use a restart request that is built from the settings and from ``limits``, such as the timeouts.
+        """
         self._settings = context.files.parse(context.files.environment() or "")
         request = UpdateRequest(
             action="restart",

@@ -42,6 +42,7 @@ CANCEL = "cancel"
 
 
 def _parent_directory(path: str) -> str:
+    """Return the directory that contains ``path``, even if the path has a trailing slash."""
     return os.path.dirname(os.path.normpath(path))
 
 
@@ -78,7 +79,10 @@ class ServerUpdate:
     def __init__(
         self, context: Context, request: UpdateRequest, *, phase: str = "turn", check_mode: bool = False
     ) -> None:
-        """Set up the quorum gate, the wait, the data move and the rollback, which share one result and its clients."""
+        """Set up the quorum gate, the health wait, the raft snapshot, the data move and the rollback, without changes.
+
+        These parts share one result and one cache of clients. The expected process is derived from the request.
+        """
         self._context = context
         self._request = request
         self._phase = phase

@@ -47,7 +47,10 @@ _HEALTH = "the server to become healthy"
 
 
 def logged_since(context: Context, moment: float) -> tuple[str, ...]:
-    """Return the relevant lines that the server has logged since the Unix time ``moment``."""
+    """Return the last lines and recent errors that the server has logged since the Unix time ``moment``.
+
+    Lines that name a secret variable are left out, and stack traces are removed.
+    """
     return relevant_lines(context.service.log(since=moment, lines=_READ_LINES))
 
 
@@ -83,6 +86,7 @@ class NotHealthy(Exception):
     """
 
     def __init__(self, reason: str, *, alive: bool, since: float = 0.0) -> None:
+        """Store the arguments as attributes, and use ``reason`` as the exception's message."""
         super().__init__(reason)
         self.reason = reason
         self.alive = alive
@@ -224,7 +228,7 @@ class Wait:
             self.context.dependents.finish()
 
     def _waiting_for(self, awaited: str) -> Waiting:
-        """Start a new ``start_timeout`` period. ``awaited`` names what is being waited for."""
+        """Return a new timer for ``awaited``, which expires after ``start_timeout`` seconds without progress."""
         return Waiting(awaited, self.context.clock.monotonic(), self.request.start_timeout, IDLE_SERVER_WORK_PER_SECOND)
 
     def _failure(
@@ -247,7 +251,10 @@ class Wait:
         return NotHealthy(f"not healthy within {waiting.limit_seconds:g} s: {reason}", alive=alive, since=watch.since)
 
     def _useful_work(self, pid: int) -> float:
-        """Return a measure of the server's work on loading and receiving data, which grows while it makes progress."""
+        """Return the sum of the server's CPU seconds, megabytes of disk I/O and megabytes of data received.
+
+        CPU time and disk I/O are capped by the size of the data on disk, so that a server in a loop makes no progress.
+        """
         data_dir = self.request.data_dir
         stored = stored_size(data_dir, self.request.wal_dir or os.path.join(data_dir, "member", "wal"))
         return useful_work(self.context.usage_of(pid), stored, received_size(data_dir))
@@ -307,7 +314,7 @@ class Wait:
 
     @staticmethod
     def _member_id(client: Client) -> str:
-        """Return the server's member ID, or an empty string for a learner, which accepts no logins."""
+        """Return the member ID from the server's status, or an empty string if a learner rejects the request."""
         try:
             return client.status(timeout=LOGIN_TIMEOUT_SECONDS).member_id
         except ForVoters:
@@ -354,6 +361,7 @@ class _Watch:
     """
 
     def __init__(self, context: Context, *, old: int) -> None:
+        """Store the PID of the ``old`` process, and start without a new process, exits or a failure."""
         self._context = context
         self._old = old
         self._pid = 0
@@ -368,7 +376,7 @@ class _Watch:
 
     @property
     def stopping(self) -> bool:
-        """Whether the old process still runs."""
+        """Whether there is an old process whose exit has not been seen yet."""
         return bool(self._old) and not self.since
 
     def step(self) -> ObservedProcess | None:

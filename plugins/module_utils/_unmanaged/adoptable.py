@@ -46,7 +46,10 @@ class AdoptableService(Service):
         self._surroundings_by_pid: dict[int, dict[str, tuple[str, ...]]] = {}
 
     def observed(self) -> ObservedService:
-        """Return the state of the unit, including any supervisor that runs the server or may start it."""
+        """Return the systemd unit's state, adjusted for a container or static pod that runs or may start the server.
+
+        After the adoption, only the previous supervisor counts, in case it has been set up again.
+        """
         unit_state = self._systemd.observed()
         return (
             self._with_previous_supervisor(unit_state)
@@ -106,30 +109,39 @@ class AdoptableService(Service):
     # The following operations do not involve the supervisor.
 
     def unit(self) -> str | None:
+        """Return the content of the systemd unit file, or ``None`` if the file is missing or unreadable."""
         return self._systemd.unit()
 
     def environment(self) -> dict[str, str]:
+        """Return the settings that the systemd unit would start etcd with, by variable name."""
         return self._systemd.environment()
 
     def blocking_units(self, desired_unit: str) -> tuple[str, ...]:
+        """Return the systemd units whose jobs a start would wait for, once the unit file contains ``desired_unit``."""
         return self._systemd.blocking_units(desired_unit)
 
     def list_dependents(self) -> tuple[str, ...]:
+        """Return the running units that systemd would stop together with this unit."""
         return self._systemd.list_dependents()
 
     def enable(self) -> bool:
+        """Enable the systemd unit at boot, and return whether anything changed."""
         return self._systemd.enable()
 
     def disable(self) -> bool:
+        """Disable the systemd unit at boot, and return whether anything changed."""
         return self._systemd.disable()
 
     def start(self) -> None:
+        """Queue the start of the systemd unit and its recorded dependents, without involving a supervisor."""
         self._systemd.start()
 
     def restart(self) -> None:
+        """Queue the restart of the systemd unit and the start of its dependents, without involving a supervisor."""
         self._systemd.restart()
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
+        """Return the last ``lines`` lines of the systemd unit's journal since the Unix time ``since``."""
         return self._systemd.log(since=since, lines=lines)
 
     def _with_supervisor(self, observed: ObservedService) -> ObservedService:
@@ -199,7 +211,7 @@ class AdoptableService(Service):
 
     @functools.cached_property
     def _idle_supervisor(self) -> Supervisor | None:
-        """The supervisor of a stopped server with this instance's data, if any."""
+        """The kubelet or container of a stopped server with the current or previous data directory, if any."""
         return next(
             filter(None, (find_idle_supervisor(path, self._systemd, self._run) for path in self._data_dirs)), None
         )

@@ -68,7 +68,7 @@ def _binary_name(pid: int) -> str:
 
 
 def _product_supervisor(name: str) -> Supervisor:
-    """Build the supervisor entry for a server that the product ``name`` manages."""
+    """Build a supervisor of the kind ``owner``, whose problem says that the product ``name`` manages the server."""
     problem = f"its etcd is part of {name}, which manages it"
     return Supervisor(
         "owner",

@@ -31,7 +31,7 @@ def find_pod_by_arguments(arguments: t.Sequence[str]) -> Supervisor | None:
     """Return the kubelet as the supervisor of the server with this command line, or ``None`` if no manifest matches.
 
     A manifest matches if it has the server's flags for the data directory, name and peer URLs, even if the manifest was
-    moved away. The supervisor may have a ``problem``, see ``_find_pod``.
+    moved away. The supervisor's ``problem`` is set if the kubelet is down, or if the manifest cannot be moved.
     """
     return _find_pod([word for word in arguments if _IDENTIFYING_FLAG.match(word)])
 

@@ -184,7 +184,7 @@ def _find_container_by_pid(pid: int, run: RunCommand) -> Supervisor | None:
 
 
 def _container_supervisor(engine: Engine, container: t.Mapping[str, t.Any]) -> Supervisor:
-    """Convert a container's ``inspect`` output to a supervisor, with the systemd unit from Podman's label."""
+    """Build a supervisor from a container's ``inspect`` output: its name, restart policy and Podman's systemd unit."""
     unit = container_labels(container).get("PODMAN_SYSTEMD_UNIT", "")
     return Supervisor(engine.name, container["Name"].lstrip("/"), restarts=restart_policy(container), unit=unit)
 

@@ -106,6 +106,7 @@ class SupervisorControl:
     """Stop and restart operations for a server under any supervisor. ``service`` is the instance's own unit."""
 
     def __init__(self, service: Service, run: RunCommand) -> None:
+        """Store the service that replaces the supervisors, and the function that runs commands."""
         self._service = service
         self._run = run
 
@@ -133,18 +134,27 @@ class SupervisorControl:
         return notes
 
     def pause(self, keeper: Supervisor, pid: int) -> None:
-        """Stop a server, but keep its container's restart policy. A static pod can only be stopped permanently."""
+        """Stop a container, but keep its restart policy.
+
+        A static pod can only be stopped permanently: its manifest is moved away, and the call waits for the process to
+        exit.
+        """
         if keeper.kind == _static_pods.KUBELET:
             self.stop(keeper, pid)
         else:
             Engine(keeper.kind, self._run).stop_container(keeper.name)
 
     def retire(self, keeper: Supervisor) -> list[str]:
-        """Ask a supervisor to stop its server permanently, which may happen later. Return notes for the user."""
+        """Move a static pod's manifest away, or disable a container's restart policy and stop the container.
+
+        The kubelet stops the pod later. Return notes for the user.
+        """
         return self._driver(keeper).retire()
 
     def restore(self, keeper: Supervisor) -> None:
-        """Ask a supervisor to run its server as before.
+        """Move a static pod's manifest back, or restore a container's restart policy and start the container.
+
+        If a systemd unit runs the container, the unit is restarted instead.
 
         :raises ServiceError: the supervisor cannot start the server.
         """

@@ -35,7 +35,7 @@ class Reader(t.NamedTuple):
 
     @classmethod
     def named(cls, user: str) -> Reader | None:
-        """Return the IDs of the user with this name, or ``None`` if the user does not exist."""
+        """Return the UID and all group IDs of the user with this name, or ``None`` if the user does not exist."""
         try:
             account = pwd.getpwnam(user)
         except KeyError:
@@ -152,7 +152,10 @@ def observed_certificates(
 
 
 def _with_obstacle(certificate: ObservedCertificate, key: str, reader: Reader) -> ObservedCertificate:
-    """Add what prevents ``reader`` from reading a certificate that the collection does not manage, or its key."""
+    """Return a copy of the certificate whose ``obstacle`` names the first path whose permissions block ``reader``.
+
+    The certificate file is checked before the ``key`` file. ``obstacle`` is empty if the user can read both files.
+    """
     obstacles = (find_read_obstacle(path, reader) for path in (certificate.path, key) if path)
     return dataclasses.replace(certificate, obstacle=next(filter(None, obstacles), ""))
 

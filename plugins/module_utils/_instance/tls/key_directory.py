@@ -84,7 +84,11 @@ class KeyDirectory:
         return list(dict.fromkeys(reclaimed))
 
     def managed_names(self) -> tuple[str, ...]:
-        """Return the names of the files in the directory that the collection has written for a member."""
+        """Return the names of the collection's server, peer and CA files in the directory.
+
+        The result is empty unless the directory has a CA file that is named like ``ca-HASH.crt`` or
+        ``peer-ca-HASH.crt``.
+        """
         return managed_files(list_directory(self._path))
 
     @contextlib.contextmanager
@@ -325,7 +329,7 @@ class KeyDirectory:
         return self._call([self._ssh_keygen, "-e", "-m", "PKCS8", "-f", path])
 
     def _mode(self, name: str) -> int:
-        """Return the desired mode of a key or certificate file."""
+        """Return 0644 for a certificate. For a ``.key`` file, return 0600, or 0640 with ``group_reads``."""
         return self._key_mode if name.endswith(".key") else 0o644
 
     def _has_access(self, name: str, status: os.stat_result) -> bool:
@@ -337,9 +341,10 @@ class KeyDirectory:
         )
 
     def _install(self, path: str, content: bytes) -> None:
-        """Replace a file atomically.
+        """Write ``content`` to a temporary file, sync the file, and rename it to ``path``.
 
-        The file has its owner and mode before it appears, because etcd may read it immediately.
+        The file has its owner and mode before it appears, because etcd may read it immediately. The caller must skip
+        this method in check mode.
         """
         directory, name = os.path.split(path)
         descriptor, temporary = tempfile.mkstemp(prefix=f".{name}.", dir=directory)

@@ -370,7 +370,8 @@ class Restic:
         # The last line may only name the step that failed. The back end's answer is in the lines about retries.
         answer = next(reversed(self._RETRIED.findall(problem)), "").strip().rstrip(".")
         if answer not in reason and self._LOCKED not in reason:
-            reason = f"{reason.rstrip('.')}: {answer}."
+            step = reason.rstrip(".")
+            reason = f"{answer}." if answer.startswith(f"{step}: ") else f"{step}: {answer}."
         secrets = [value for name, value in self._environment.items() if value and self._SECRET.search(name)]
         for secret in secrets:
             reason = re.sub(rf"(?<![\w/.-]){re.escape(secret)}(?![\w/-]|\.\w)", "***", reason)

@@ -169,6 +169,19 @@ def test_the_answer_of_the_back_end_is_part_of_the_reason(tmp_path: Path) -> Non
         Restic("etcd", {"AWS_SECRET_ACCESS_KEY": "sesame"}, str(program)).store(write(tmp_path, 5), 0)
 
 
+def test_the_step_that_failed_is_named_once(tmp_path: Path) -> None:
+    """If an S3 server denies a request, restic 0.14 may end with the name of that request."""
+    (tmp_path / "said").write_text(
+        "Remove(<snapshot/15>) returned error, retrying after 15.39s: client.RemoveObject: Access Denied.\n"
+        "client.RemoveObject\n"
+    )
+    program = tmp_path / "restic"
+    program.write_text(f"#!/bin/sh\ncat {tmp_path}/said >&2\nexit 1\n")
+    program.chmod(0o755)
+    with pytest.raises(SnapshotError, match=r" failed: client.RemoveObject: Access Denied\.$"):
+        Restic("etcd", {}, str(program)).store(write(tmp_path, 5), 0)
+
+
 def test_a_repository_is_looked_at_once_nobody_else_can_be_creating_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -130,7 +130,7 @@ class ActionModule(TransferringAction):
                     value = result.get(name) or []
                     lists[name] += value if isinstance(value, list) else [value]
                 if result.get("progress"):
-                    show(result["progress"])
+                    self._progress.show(result["progress"])
                 if result.get("failed") or result.get("unreachable"):
                     break
                 call = calls.send(result)

@@ -21,6 +21,7 @@ from .compat import CORE
 from .host_tool_builder import build_archive, tool_checksum
 from .injected_facts import refuse_injected_facts
 from .output import show
+from .progress import ProgressReporter, describe_module_call
 from .results import escape_control_characters, filter_result
 
 Result = t.Dict[str, t.Any]
@@ -44,7 +45,8 @@ class Action(ActionBase):
         super().run(tmp, task_vars)
         try:
             refuse_injected_facts(self._task, task_vars or {})
-            result = self.act(self._options(), task_vars or {})
+            with self._progress.watching((task_vars or {}).get("inventory_hostname", "")):
+                result = self.act(self._options(), task_vars or {})
         except QuorumError as error:
             result = {"failed": True, "msg": str(error), **error.details}
         # The controller's own messages contain values from hosts, too.
@@ -60,7 +62,8 @@ class Action(ActionBase):
         :raises InvalidInput: the host's Python is too old to parse the module.
         """
         options = {**options, **host_tool_options(module, options)}
-        result = filter_result(module, self._execute(module, options, variables))
+        with self._progress.activity(lambda: describe_module_call(module, options)):
+            result = filter_result(module, self._execute(module, options, variables))
         printed = f"{result.get('module_stderr')}{result.get('module_stdout')}"  # a pseudo-terminal merges both streams
         if result.get("failed") and "SyntaxError: " in printed:
             raise InvalidInput(
@@ -87,6 +90,10 @@ class Action(ActionBase):
             if requested.keys() <= parsed.keys():
                 return answer
             parsed.update(requested)
+
+    @functools.cached_property
+    def _progress(self) -> ProgressReporter:
+        return ProgressReporter()
 
     @functools.cached_property
     def _parsed_config_files(self) -> dict[str, dict[str, str]]:

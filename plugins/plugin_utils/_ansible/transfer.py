@@ -18,7 +18,6 @@ import os
 import re
 import shlex
 import shutil
-import threading
 import time
 import typing as t
 import urllib.parse
@@ -36,9 +35,8 @@ from .action import Action, Result
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
 from .leftovers import MARK, abandoned, find_abandoned, process_mark
-from .output import show
 
-_PROGRESS_INTERVAL_SECONDS = 30.0  # how often a long operation shows its progress
+_PROGRESS_INTERVAL_SECONDS = 20.0  # shorter than MAX_SILENCE_SECONDS, so that the module's own report comes first
 _SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
 _ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
 
@@ -100,9 +98,7 @@ class TransferringAction(_RemoteDirectoryAction):
                 size = os.path.getsize(path)
                 if self._free(remote_directory) < required_space(size):
                     return {"failed": True, "msg": str(no_space_error(path, remote_directory))}
-                with _showing_progress(
-                    functools.partial(_read_offset, path), f"copying {path}: {{}} of {size_text(size)} so far"
-                ):
+                with self._progress.activity(functools.partial(_describe_upload, path, size)):
                     all_options[option] = self._remote.upload(path, remote_directory)
             self._remote.let_module_read([remote_directory, *(all_options[option] for option in upload or ())])
             if fetch:
@@ -143,7 +139,7 @@ class TransferringAction(_RemoteDirectoryAction):
         try:
             for name in missing:
                 partial, target = os.path.join(private, name), os.path.join(directory, name)
-                with _showing_progress(functools.partial(os.path.getsize, partial), f"copying {target}: {{}} so far"):
+                with self._progress.activity(functools.partial(_describe_download, target, partial)):
                     self._remote.download(os.path.join(remote_directory, name), partial)
                 os.chmod(partial, 0o600)
                 os.replace(partial, target)
@@ -197,7 +193,7 @@ class CopyingAction(_RemoteDirectoryAction):
                 return result
             job = {"job": result["job"]}
             passed = duration_text(time.monotonic() - began)
-            show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
+            self._progress.show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
 
     def _copy(self, path: str, temporary: str) -> str:
         """Upload a file, and the checksum file next to it if there is one, and return the copy's ``file://`` URL."""
@@ -207,27 +203,16 @@ class CopyingAction(_RemoteDirectoryAction):
         return f"file://{urllib.parse.quote(os.path.join(temporary, os.path.basename(path)))}"
 
 
-@contextlib.contextmanager
-def _showing_progress(size: t.Callable[[], int], text: str) -> t.Iterator[None]:
-    """Show the progress of a copy every 30 seconds from a background thread, for the duration of the context.
+def _describe_upload(path: str, size: int) -> str:
+    return f"copying {path}: {size_text(_read_offset(path))} of {size_text(size)} so far"
 
-    :param size: returns the number of bytes copied so far.
-    :param text: the message, with ``{}`` in place of the size.
+
+def _describe_download(target: str, partial: str) -> str:
+    """Describe how much of ``target`` has arrived in the file ``partial``.
+
+    :raises OSError: the connection has not created the file yet.
     """
-    is_over = threading.Event()
-
-    def tell() -> None:
-        while not is_over.wait(_PROGRESS_INTERVAL_SECONDS):
-            with contextlib.suppress(OSError):
-                show(text.replace("{}", size_text(size())))
-
-    teller = threading.Thread(target=tell, daemon=True)
-    teller.start()
-    try:
-        yield
-    finally:
-        is_over.set()
-        teller.join()
+    return f"copying {target}: {size_text(os.path.getsize(partial))} so far"
 
 
 def _read_offset(path: str) -> int:

@@ -76,7 +76,9 @@ _SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
 _UNKNOWN_MEMBER_WAIT_SECONDS = (
     20.0  # how long a join waits for members outside the inventory, which may be permanently down
 )
-_PROGRESS_INTERVAL_SECONDS = 30.0  # how often a run reports the progress of a server that copies or reads much data
+# How often a run reports the progress of a server that copies or reads much data. It is shorter than the silence after
+# which a task prints a less specific line.
+_PROGRESS_INTERVAL_SECONDS = 20.0
 Calls = t.Generator[Call, Result, None]
 
 

@@ -6,31 +6,27 @@ from __future__ import annotations
 
 import subprocess
 import sys
-import time
 from pathlib import Path
-
-import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import transfer
 
 READS = "import sys; file = open(sys.argv[1], 'rb', 0); file.read(3000); print('read', flush=True); sys.stdin.read()"
 
 
-def test_a_copy_says_how_far_it_is(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Another program copies the file, as ssh does. What it has read shows how far it is."""
-    file, shown = tmp_path / "restore.db", list[str]()
+def test_an_upload_is_described_by_the_offset_of_the_reading_process(tmp_path: Path) -> None:
+    """A child process reads the file, as sftp does."""
+    file = tmp_path / "restore.db"
     file.write_bytes(bytes(10_000))
-    monkeypatch.setattr(transfer, "_PROGRESS_INTERVAL_SECONDS", 0.05)
-    monkeypatch.setattr(transfer, "show", shown.append)
     pipe = subprocess.PIPE
     with subprocess.Popen([sys.executable, "-c", READS, str(file)], stdin=pipe, stdout=pipe) as copy:
         assert copy.stdout is not None
         copy.stdout.readline()
-        with transfer._showing_progress(lambda: transfer._read_offset(str(file)), "{} of {{name}}"):
-            while not shown:
-                time.sleep(0.01)
+        assert transfer._describe_upload(str(file), 10_000) == f"copying {file}: 2.9 KiB of 9.8 KiB so far"
         copy.communicate()
-    count = len(shown)
-    time.sleep(0.15)
-    assert shown == ["2.9 KiB of {{name}}"] * count, "and nothing after the end"
     assert transfer._read_offset(str(file)) == 0
+
+
+def test_a_download_is_described_by_the_size_of_the_partial_file(tmp_path: Path) -> None:
+    partial = tmp_path / "partial"
+    partial.write_bytes(bytes(2048))
+    assert transfer._describe_download("backups/etcd.db", str(partial)) == "copying backups/etcd.db: 2.0 KiB so far"

@@ -146,11 +146,11 @@ def test_a_member_that_waits_for_others_is_not_promoted_yet() -> None:
 
 
 def test_a_server_with_much_data_is_waited_for_while_it_moves() -> None:
-    """Each half minute, the run shows how far it is. If nothing moves, the module's own limit applies."""
+    """The run shows the progress every 20 seconds. If nothing moves, the module's own limit applies."""
     running = take_turn(PLAN, Step("etcd1", "join", "x", promote=True), Timing())
     first = next(running).options
     calls = [running.send({"waiting": True, "progress": progress}) for progress in ("1 of 9", "")]
-    assert [call.options for call in calls] == [{**first, "phase": "wait", "return_after": wait} for wait in (30.0, 0)]
+    assert [call.options for call in calls] == [{**first, "phase": "wait", "return_after": wait} for wait in (20.0, 0)]
     assert running.send({"waiting": False, "progress": ""}).options["state"] == "voter"
 
 
@@ -158,7 +158,7 @@ def test_a_server_with_much_data_is_waited_for_while_it_moves() -> None:
 def test_a_copy_of_the_data_is_waited_for(timing: Timing) -> None:
     running = take_turn(PLAN, Step("etcd1", "restart", "x"), timing)
     first = next(running).options
-    again = {**first, "return_after": 30.0, "job": "a"}
+    again = {**first, "return_after": 20.0, "job": "a"}
     assert [running.send({"waiting": True, "job": "a"}).options for _time in range(2)] == [again, again]
     with pytest.raises(StopIteration):
         running.send({"waiting": False})

@@ -1,0 +1,97 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Show what a task is doing while it runs for a long time. Runs on the controller.
+
+Ansible prints nothing until a module returns, and that takes minutes with a large database.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import threading
+import time
+import typing as t
+
+from ...module_utils._core.duration import duration_text
+from .output import show
+
+MAX_SILENCE_SECONDS = 30.0
+
+_UNKNOWN_ACTIVITY = "the task is still running"
+# The keys are the name of a module, or its name and its option ``state``.
+_ACTIVITIES = {
+    "defragment": "defragmenting the member",
+    "history_info": "reading the WAL archive",
+    "member": "changing the membership",
+    "member voter": "waiting for the member to catch up and vote",
+    "restore listed": "listing the backups in the repository",
+    "restore provided": "getting the snapshot to restore",
+    "restore prepared": "restoring the snapshot into a staging directory",
+    "restore placed": "putting the restored data in place",
+    "restore verified": "verifying the restored cluster",
+    "restore_keys": "restoring keys",
+    "server": "updating the server and waiting for it to become healthy",
+    "server absent": "decommissioning the server",
+    "server stopped": "stopping the server",
+    "server_info": "observing the host",
+    "snapshot": "taking, verifying and storing a snapshot",
+    "snapshot_info": "reading the backups",
+    "usage_info": "adding up the sizes of the keys",
+}
+
+
+def describe_module_call(module: str, options: t.Mapping[str, t.Any]) -> str:
+    """Return what a call of a module does, for a line of progress."""
+    return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(module, f"running {module}")
+
+
+class ProgressReporter:
+    """Prints the current activity of a task whenever the task has been silent for ``MAX_SILENCE_SECONDS``."""
+
+    def __init__(self) -> None:
+        self._describe: t.Callable[[], str] = lambda: _UNKNOWN_ACTIVITY
+        self._last_output_time = time.monotonic()
+
+    @contextlib.contextmanager
+    def watching(self, host: str) -> t.Iterator[None]:
+        """Watch the task of a host from a background thread, for the duration of the context."""
+        began = self._last_output_time = time.monotonic()
+        has_ended = threading.Event()
+
+        def watch() -> None:
+            while not has_ended.wait(self._seconds_until_due()):
+                if self._seconds_until_due() <= 0:
+                    self.show(f"{host}: {self._current_activity()} ({duration_text(time.monotonic() - began)})")
+
+        thread = threading.Thread(target=watch, daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            has_ended.set()
+            thread.join()
+
+    @contextlib.contextmanager
+    def activity(self, describe: t.Callable[[], str]) -> t.Iterator[None]:
+        """Describe the task with ``describe`` for the duration of the context. The background thread calls it."""
+        previous, self._describe = self._describe, describe
+        try:
+            yield
+        finally:
+            self._describe = previous
+
+    def show(self, text: str) -> None:
+        """Print a line of progress now, which postpones the next line of the background thread."""
+        self._last_output_time = time.monotonic()
+        show(text)
+
+    def _seconds_until_due(self) -> float:
+        return self._last_output_time + MAX_SILENCE_SECONDS - time.monotonic()
+
+    def _current_activity(self) -> str:
+        try:
+            return self._describe()
+        except OSError:  # the file that is being copied does not exist yet, or has been renamed
+            return _UNKNOWN_ACTIVITY

@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import queue
+import re
+import threading
+import types
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import progress
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action, Result
+
+TIMEOUT_SECONDS = 60.0
+
+
+@pytest.fixture
+def lines(monkeypatch: pytest.MonkeyPatch) -> queue.Queue[str]:
+    """Collect the lines of progress, which are due after a hundredth of a second."""
+    shown: queue.Queue[str] = queue.Queue()
+    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 0.01)
+    monkeypatch.setattr(progress, "show", shown.put)
+    return shown
+
+
+def wait_for_line(lines: queue.Queue[str], activity: str) -> None:
+    """Wait for a line of etcd2 with an activity. Only lines about no specific activity may come before it."""
+    while not re.fullmatch(rf"etcd2: {activity} \(\d+ s\)", line := lines.get(timeout=TIMEOUT_SECONDS)):
+        assert line.startswith("etcd2: the task is still running (")
+
+
+def run_action(act: t.Callable[[Action], Result], execute_module: t.Callable[[], Result] = dict) -> Result:
+    """Run an action plugin for etcd2, with ``act`` as its work and ``execute_module`` in place of the host."""
+
+    class Plugin(Action):
+        def __init__(self) -> None:
+            self._task: t.Any = types.SimpleNamespace(args={})
+
+        def act(self, options: Result, variables: Result) -> Result:
+            return act(self)
+
+        def _execute(self, module: str, options: Result, variables: Result) -> Result:
+            return execute_module()
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("ansible.plugins.action.ActionBase.run", lambda *_arguments: {})
+        return Plugin().run(task_vars={"inventory_hostname": "etcd2"})
+
+
+@pytest.mark.parametrize(
+    ("module", "options", "activity"),
+    [
+        ("snapshot", {"password": "secret"}, "taking, verifying and storing a snapshot"),
+        ("restore", {"state": "prepared"}, "restoring the snapshot into a staging directory"),
+        ("member", {"state": "absent"}, "changing the membership"),
+        ("kv", {"state": "absent"}, "running kv"),
+    ],
+)
+def test_a_slow_module_is_reported_repeatedly(
+    lines: queue.Queue[str], module: str, options: Result, activity: str
+) -> None:
+    def execute_module() -> Result:
+        wait_for_line(lines, activity)
+        wait_for_line(lines, activity)
+        return {"changed": True}
+
+    assert run_action(lambda plugin: plugin.call(module, options, {}), execute_module) == {"changed": True}
+
+
+def test_slow_work_on_the_controller_is_reported(lines: queue.Queue[str]) -> None:
+    def act(_plugin: Action) -> Result:
+        wait_for_line(lines, "the task is still running")
+        return {"changed": False}
+
+    assert run_action(act) == {"changed": False}
+
+
+def test_a_fast_task_prints_nothing_and_leaves_no_thread(
+    lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 3600.0)
+    threads = set(threading.enumerate())
+    run_action(lambda plugin: plugin.call("snapshot", {}, {}))
+    assert lines.empty()
+    assert set(threading.enumerate()) <= threads
+
+
+def test_reporting_continues_if_a_file_cannot_be_measured(lines: queue.Queue[str]) -> None:
+    def describe() -> str:
+        raise FileNotFoundError
+
+    reporter = progress.ProgressReporter()
+    with reporter.activity(describe), reporter.watching("etcd2"):
+        wait_for_line(lines, "the task is still running")
+        with reporter.activity(lambda: "copying"):
+            wait_for_line(lines, "copying")
+
+
+def test_a_line_of_the_task_postpones_the_next_report(lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = types.SimpleNamespace(monotonic=lambda: 100.0)
+    monkeypatch.setattr(progress, "time", clock)
+    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 30.0)
+    reporter = progress.ProgressReporter()
+    clock.monotonic = lambda: 120.0
+    assert reporter._seconds_until_due() == 10
+    reporter.show("etcd2 has copied 1.0 GiB of 4.0 GiB of its data")
+    assert reporter._seconds_until_due() == 30
+    assert lines.qsize() == 1

@@ -22,6 +22,7 @@ MAX_SILENCE_SECONDS = 30.0
 _UNKNOWN_ACTIVITY = "the task is still running"
 # The keys are the name of a module, or its name and its option ``state``.
 _ACTIVITIES = {
+    "backup_schedule": "scheduling backups and checking the repository",
     "defragment": "defragmenting the member",
     "history_info": "reading the WAL archive",
     "member": "changing the membership",

@@ -8,7 +8,7 @@ STAGES = $(PYTHON) -m tests.tools.stages
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup quick lint docsite unit units sanity integration system molecule bench test soak demo demo-stop clean
+.PHONY: help setup quick lint docsite unit units sanity integration system machines molecule bench test soak demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -38,6 +38,9 @@ integration: ## modules and plans against real etcd on loopback
 	@$(STAGES) releases $@
 
 system: ## clusters on test hosts, asked from Python (root; installs podman)
+	@$(STAGES) releases lab $@
+
+machines: ## a first rollout on a real kernel, with SELinux and simulated power cuts (root)
 	@$(STAGES) releases lab $@
 
 molecule: ## all scenarios on test hosts (root; installs podman)

@@ -31,6 +31,8 @@ RELEASES = ("3.6.16", "3.5.35", "3.7.3", "3.4.23")
 PATCH = "3.6.14=3.6.16"  # tests that change the patch release need another number only
 AT_ONCE = 3
 TAIL = 60
+# A command that exits with this status skips its stage. The last line of its output is the reason.
+SKIPPED_EXIT_STATUS = 77
 TIMES = CACHE / "logs" / "times.txt"
 
 
@@ -122,6 +124,12 @@ def _unit(core: str) -> Stage:
     return Stage(f"unit-{core}", (command,), environment=environment)
 
 
+def _on_machines(subject: str, *prefix: str) -> tuple[tuple[str, ...], ...]:
+    """Return the commands that prepare the machines with their own kernel, or skip the stage, and run a test file."""
+    prepare = (MAIN.program("python"), "-m", "tests.lab.machine_image")
+    return prepare, (*prefix, *_PYTEST, f"tests/machines/test_{subject}.py")
+
+
 _OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/modules")
 
 
@@ -165,6 +173,7 @@ STAGES = (
         needs=("releases", "lab"),
     ),
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=("releases", "lab")),
+    Stage("machines", _on_machines("first_rollout"), needs=("releases", "lab")),
     Stage("unit", ((*_PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),
     _quick_unit("hosts", *_OF_HOSTS),
     _quick_unit("controller", "tests/unit", *(f"--ignore={place}" for place in _OF_HOSTS)),
@@ -199,6 +208,7 @@ STAGES = (
         ),
         needs=("releases", "lab"),
     ),
+    Stage("failures", _on_machines("failures", "env", "SOAK=1"), needs=("releases", "lab")),
     Stage("alerts", ((*_PYTEST, "-s", _ALERTS),), needs=("releases", "lab"), environment=RULEBOOK),
     Stage(
         "bench",
@@ -211,7 +221,7 @@ STAGES = (
 )
 
 _SOAK = (
-    *("long", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
+    *("long", "failures", "alerts", "more-scenarios", "ansible-lint", "sanity-2.16", "unit-newest"),
     *(stage.name for stage in STAGES if stage.name.endswith(_BETWEEN)),
 )
 
@@ -298,6 +308,9 @@ class Runner:
                 log.write(f"$ {' '.join(command)}\n".encode())
                 log.flush()
                 status, seconds = self._call(command, log)
+                if status == SKIPPED_EXIT_STATUS and not code:
+                    reason = log_of(stage).read_text(errors="replace").splitlines()[-1]
+                    return Outcome("skipped", time.monotonic() - start, reason)
                 code, processor_seconds = status or code, processor_seconds + seconds
         word = "FAILED" if code else "ok"
         return Outcome(word, time.monotonic() - start, processor_seconds=processor_seconds)
@@ -356,11 +369,14 @@ def single(stage: Stage) -> int:
     except environment.Unavailable as error:
         print(f"skipped {stage.name}: {error}")
         return 0
-    codes = [
-        subprocess.run(command, cwd=ROOT, env=environment.variables(), check=False).returncode
-        for command in stage.commands
-    ]
-    return 1 if any(codes) else 0
+    has_failed = False
+    for command in stage.commands:
+        status = subprocess.run(command, cwd=ROOT, env=environment.variables(), check=False).returncode
+        if status == SKIPPED_EXIT_STATUS:
+            print(f"skipped {stage.name}")
+            break
+        has_failed |= status != 0
+    return 1 if has_failed else 0
 
 
 def summary(runner: Runner, seconds: float) -> str:

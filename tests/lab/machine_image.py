@@ -154,7 +154,7 @@ def _check_host() -> None:
         raise CannotBoot("test machines need root")
     missing = [program for program in _HOST_PROGRAMS if shutil.which(program) is None]
     if missing:
-        raise CannotBoot(f"programs are missing: {', '.join(missing)}; run tests/lab/up, and install e2fsprogs")
+        raise CannotBoot(f"programs are missing: {', '.join(missing)}; run tests/lab/up")
     command = ["unshare", "--mount", "--net", "ip", "tuntap", "add", "tap0", "mode", "tap"]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
     if result.returncode != 0:

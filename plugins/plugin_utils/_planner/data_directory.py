@@ -25,6 +25,8 @@ def make_space(size: int, environment: t.Mapping[str, str]) -> Space:
 def describe_loss(desired: Desired, observed: ObservedHost) -> str:
     """Return a sentence that says that a member has no data, and in which state its data directory is."""
     state = describe_missing_data(observed.data)
+    if observed.data.missing_mounts:
+        return f"{desired.host} ({desired.name}) cannot access its data: {state}"
     if condition(observed) == "lost":
         return f"{desired.host} ({desired.name}) has lost its data: {state}"
     return (
@@ -36,7 +38,14 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
 def describe_missing_data(data: ObservedData) -> str:
     """Describe a data directory that has no data."""
     state = f"{data.path} is {_STATE_DESCRIPTIONS.get(data.state, data.state)}"
+    if data.missing_mounts:
+        state += f", and {describe_missing_mounts(data)}"
     return f"{state}, but {describe_doubtful_data(data)}" if data.moves else state
+
+
+def describe_missing_mounts(data: ObservedData) -> str:
+    """Return a phrase that names the configured mount points of the data at which nothing is mounted."""
+    return f"no file system is mounted at {', '.join(data.missing_mounts or ())}"
 
 
 def describe_doubtful_data(data: ObservedData) -> str:

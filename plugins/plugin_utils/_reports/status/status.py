@@ -23,6 +23,7 @@ from ..._desired.datacenters import STANDS_BY
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.restore_source import HostBackup, list_host_backups, newest_snapshot, own_backups
 from ..._planner.connected import NameAddresses, name_no_addresses
+from ..._planner.data_directory import describe_missing_mounts
 from ..._planner.fencing import describe_lost, describe_problems, find_lost_members
 from ..._planner.split import label_clusters
 from ..findings.findings import APPLIED, Server, diagnose_cluster
@@ -462,6 +463,8 @@ def _observed_row(
         if data.free is not None and data.free < _WAL_SEGMENT_BYTES:
             place = data.path if data.wal_path.startswith(f"{data.path}/") else f"{data.path} or {data.wal_path}"
             problem += f", and the disk of {place} is full ({size_text(data.free)} free)"
+        if problem and data.missing_mounts:
+            problem += f", and {describe_missing_mounts(data)}"
         if is_other:
             problem += (
                 f", and its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site"

@@ -79,6 +79,16 @@ def test_data_that_may_still_exist_is_not_lost(observed: dict[str, object], why:
     assert why_refused(mending().wipe(2).change(2, "data", **observed)) == why
 
 
+@pytest.mark.parametrize("numbers", [(2,), (2, 3), (1, 2, 3)])
+def test_data_on_an_unmounted_disk_is_not_reported_as_lost(numbers: tuple[int, ...]) -> None:
+    scene = Scene().wipe(*numbers)
+    for number in numbers:
+        scene.change(number, "data", missing_mounts=("/var/lib/etcd",))
+    message = str(scene.refused())
+    assert message.count("no file system is mounted at /var/lib/etcd") == len(numbers)
+    assert "has lost its data" not in message
+
+
 def test_a_copy_that_may_be_older_is_named_before_anything_is_lost() -> None:
     """A person has moved the data, and the disk on which it was is not mounted."""
     moves = (DataMove("/var/lib/etcd", "/data/etcd", problem="/var/lib/etcd should be mounted, and is not"),)

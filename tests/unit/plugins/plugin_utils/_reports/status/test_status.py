@@ -341,6 +341,13 @@ def test_a_full_disk_is_named_where_the_server_is_down(log: str, disk: str) -> N
         assert row.problem.endswith(f"the disk of /var/lib/etcd{disk} is full (1.0 MiB free)") == full
 
 
+def test_an_unmounted_disk_is_named_where_the_server_is_down() -> None:
+    down = stopped(1)
+    data = dataclasses.replace(down.data, state="empty", member_id="", missing_mounts=("/var/lib/etcd",))
+    (row,) = status_of({"etcd1": dataclasses.replace(down, data=data)}).rows
+    assert row.problem == "its server is not running, and no file system is mounted at /var/lib/etcd"
+
+
 def test_reasons_for_an_unknown_quorum() -> None:
     assert "quorum unknown: not all hosts were observed" in table(status_of({}, {"etcd1": "is unreachable"}))
     assert "quorum unknown: no member returns the member list" in table(

@@ -198,7 +198,7 @@ def _recipe_digest() -> str:
 
 
 def _build(image: Image) -> None:
-    print("lab: building the image of the test machines", flush=True)
+    print("lab: building the kernel and the disk of the test machines", flush=True)
     root = image.directory / "root"
     root.mkdir(parents=True)
     _install_debian(root)

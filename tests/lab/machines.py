@@ -48,15 +48,17 @@ _DATA_DISK_SIZE = "600M"
 _OPTIONAL_SERVICES = ("systemd-udevd", "systemd-udev-trigger", "systemd-logind")
 
 _HALT_WHEN_REPLACED = """
-import ctypes, os, sys, time
-LINUX_REBOOT_CMD_POWER_OFF = 0x4321FEDC
+import ctypes, os, sys
+IN_MOVED_TO, LINUX_REBOOT_CMD_POWER_OFF = 0x80, 0x4321FEDC
 path, armed = sys.argv[1:]
-reboot, inode = ctypes.CDLL(None).reboot, os.lstat(path).st_ino
+libc, inode = ctypes.CDLL(None), os.lstat(path).st_ino
+events = libc.inotify_init()
+assert libc.inotify_add_watch(events, os.path.dirname(path).encode(), IN_MOVED_TO) >= 0
 os.nice(-20)
 open(armed, "w").close()
 while os.lstat(path).st_ino == inode:
-    time.sleep(0.02)
-reboot(LINUX_REBOOT_CMD_POWER_OFF)
+    os.read(events, 4096)
+libc.reboot(LINUX_REBOOT_CMD_POWER_OFF)
 """
 
 

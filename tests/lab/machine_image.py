@@ -216,7 +216,9 @@ def _install_debian(root: Path) -> None:
         *("unshare", "--mount", "mmdebstrap", "--variant=essential", f"--include={','.join(_PACKAGES)}"),
         *("--aptopt=Acquire::Retries 5", "--dpkgopt=force-unsafe-io"),
         *(f"--dpkgopt=path-exclude={path}" for path in _EXCLUDED_PATHS),
-        *(_SUITE, root, *_debian_sources()),
+        _SUITE,
+        root,
+        *_debian_sources(),
     )
 
 

@@ -54,7 +54,7 @@ def rolled_out(image: Image, log_directory: Path) -> t.Iterator[MachineCluster]:
         boot(*hosts.values())
         for machine in hosts.values():
             # With nofail, as in most cloud images, the machine boots without the disk.
-            machine.write("/etc/fstab", f"{DATA_DEVICE} {DATA} ext4 nofail 0 2\n")
+            machine.write("/etc/fstab", f"{DATA_DEVICE} {DATA} ext4 nofail,x-systemd.device-timeout=15min 0 2\n")
             machine.run(f"mkdir {DATA} && mount {DATA} && restorecon -R {DATA} && sync")
         variables = {
             "etcd_version": PREVIOUS_VERSION,

@@ -46,6 +46,7 @@ releases:
         - >-
           etcd role - show the connected clients in ``status`` and ``server_info``, and warn in the plan if a change
           affects them.
+        - etcd role - print what a long task is doing at least every 30 seconds.
         - alerts rulebook - repair clusters with Event-Driven Ansible when Prometheus alerts fire.
       breaking_changes:
         - >-
